@@ -142,6 +142,23 @@ public interface ISessionManager
     ValueTask<bool> EndAsync(string hash, CommitLevel? level = null, CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Ends a session on all nodes, also if this node can't find it now. Then the end wins when the nodes meet. If the id was changed, the
+    /// session ends under its new id. Nothing is written if no node has the session for certain.
+    /// </summary>
+    /// <returns>
+    /// A receipt without a token if nothing was written. It isn't satisfied if this node has lately ended too many ids that it didn't find.
+    /// </returns>
+    /// <exception cref="SessionsStoppedException">This node has left the cluster.</exception>
+    internal async ValueTask<CommitReceipt> InvalidateAsync(
+        SessionId id, CommitLevel? level = null, CancellationToken cancellationToken = default)
+    {
+        var found = await FindAsync(id, cancellationToken: cancellationToken);
+        return found.Session is { } session
+            ? await session.InvalidateAsync(level, cancellationToken)
+            : new(level ?? CommitLevel.None, found.IsCertain, [], [], Token: null);
+    }
+
+    /// <summary>
     /// Ends all sessions of a principal on all nodes, and returns how many. It may miss a session that begins at the same moment. A
     /// missed level is logged as by <see cref="EndAsync"/>, and nodes that did not answer as by <see cref="ListAsync"/>. It looks at all
     /// sessions, as <see cref="List"/> does. Sessions that only an <see cref="ISessionCache"/> has end, too, but are not counted.

@@ -33,7 +33,8 @@ internal static partial class Log
         "A list of sessions may be incomplete, because nodes that hold some of them did not answer: {Members}")]
     public static partial void ListIncomplete(this ILogger log, string members);
 
-    [LoggerMessage(3016, LogLevel.Warning, "Session {Session} was not ended, because no node that holds it answered")]
+    [LoggerMessage(3016, LogLevel.Warning,
+        "Session {Session} was not ended, because no node that holds it answered, and this node has ended too many such sessions lately")]
     public static partial void NotEnded(this ILogger log, SessionId session);
 
     [LoggerMessage(3017, LogLevel.Information,

@@ -78,6 +78,11 @@ internal sealed class ReplicatedSession : IReplicatedSession
 
     public static ReplicatedSession Of(SessionNode node, SessionHandle handle) => new(node, handle.Id, handle);
 
+    /// <inheritdoc cref="InvalidateRequest.IsBlind"/>
+    public static ValueTask<CommitReceipt> EndBlindlyAsync(
+        SessionNode node, SessionId id, CommitLevel? level, CancellationToken cancellation) =>
+        New(node, id).SendAsync(new InvalidateRequest(id, new(), new(level ?? node.Settings.CommitLevel)) { IsBlind = true }, cancellation);
+
     public ISessionScope Scope(string name) => new SessionScope(this, name);
 
     public bool TryGetValue(string name, out ReadOnlyMemory<byte> value)

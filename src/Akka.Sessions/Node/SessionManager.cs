@@ -47,7 +47,7 @@ internal sealed class SessionManager : ISessionManager
 
     private SessionNode Node => _node ?? throw new InvalidOperationException("The sessions are not started yet: they start with the host.");
 
-    private SessionRegister Register => new(Node, this);
+    private SessionRegister Register => new(Node);
 
     /// <summary>The application's keys, which the nodes share.</summary>
     public SharedKeyRing Keys { get; } = new();
@@ -175,6 +175,9 @@ internal sealed class SessionManager : ISessionManager
         ArgumentNullException.ThrowIfNull(hash);
         return Register.EndAsync(SessionId.ReadHash(hash), level, cancellationToken);
     }
+
+    ValueTask<CommitReceipt> ISessionManager.InvalidateAsync(SessionId id, CommitLevel? level, CancellationToken cancellationToken) =>
+        SessionEnder.EndAsync(Node, id, level, cancellationToken);
 
     public ValueTask<int> EndAllOfAsync(string principal, CommitLevel? level = null, CancellationToken cancellationToken = default)
     {

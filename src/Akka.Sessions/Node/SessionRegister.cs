@@ -3,7 +3,7 @@ namespace Akka.Sessions.Node;
 /// <summary>
 /// Lists, shows and ends sessions for a person. Each call goes through all sessions of this node. If others have more, these are asked.
 /// </summary>
-internal sealed class SessionRegister(SessionNode node, SessionManager manager)
+internal sealed class SessionRegister(SessionNode node)
 {
     private const int EndedAtOnce = 256;
     private const int AskedAtOnce = 1000;
@@ -85,23 +85,20 @@ internal sealed class SessionRegister(SessionNode node, SessionManager manager)
     // Returns null if the session had ended already.
     private async Task<CommitReceipt?> EndAsync(SessionId id, CommitLevel? level, CancellationToken cancellationToken)
     {
+        var here = node.Board.Sessions;
         try
         {
-            return await FindAsync(id, cancellationToken) is { } session ? await session.InvalidateAsync(level, cancellationToken) : null;
+            if (here.TryGet(id, out var handle) && !here.IsPartial(handle))
+                return await ReplicatedSession.Of(node, handle).InvalidateAsync(level, cancellationToken);
         }
         catch (SessionEndedException)
         {
             return null;
         }
-    }
 
-    private async ValueTask<IReplicatedSession?> FindAsync(SessionId id, CancellationToken cancellationToken)
-    {
-        var here = node.Board.Sessions;
-        if (here.TryGet(id, out var handle) && !here.IsPartial(handle)) return ReplicatedSession.Of(node, handle);
-        var found = await manager.FindAsync(id, cancellationToken: cancellationToken);
-        if (found is { Session: null, EndReason: null, IsCertain: false }) node.Log.NotEnded(id);
-        return found.Session;
+        var receipt = await SessionEnder.EndAsync(node, id, level, cancellationToken);
+        if (receipt is { Token: null, IsSatisfied: false }) node.Log.NotEnded(id);
+        return receipt.Token is null ? null : receipt;
     }
 
     // The caller only gets their number. If some members may not know of an end yet, that is logged.

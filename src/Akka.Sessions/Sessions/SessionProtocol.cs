@@ -30,7 +30,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
     {
         try
         {
-            if (handle.State.End is { } end) FollowOrRefuse(request, end);
+            if (handle.State.End is { } end) OnEnded(request, end);
             else Write(request);
         }
         catch (Exception e)
@@ -71,10 +71,12 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
     }
 
     // Changes that were begun before the session got a new id follow it there. A session that has ended stays ended.
-    private void FollowOrRefuse(SessionRequest request, SessionEnd end)
+    private void OnEnded(SessionRequest request, SessionEnd end)
     {
         if (end is { IsInvalidated: false, Move: { } move } && request.Hops < SessionRequest.MaxHops)
             Port.ToManager(request with { Id = move.Target, Hops = request.Hops + 1, WasSought = false, IsUnanswered = false });
+        else if (request is InvalidateRequest { IsBlind: true })
+            Port.Offer(OfferOf([new(handle.Id, SessionState.Ended(end))], request.Commit));
         else
             request.Commit.TrySetException(new SessionEndedException(end.Reason));
     }
@@ -110,6 +112,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
         {
             var before = handle.State;
             var outcome = SessionMerge.Into(before, request.Piece);
+            if (before.IsMoved && handle.Digest == SessionDigest.None) PassOnEnds(outcome.Forwards);
             // A batch that was sent again brings no new access: the one in it may have been long ago.
             if (!ReferenceEquals(before, outcome.State)) handle.NoteAccess(request.Piece, surroundings.Clock.GetUptime());
             Publish(outcome.State);
@@ -132,6 +135,13 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
         {
             request.Countdown?.Signal();
         }
+    }
+
+    // The id was changed long ago. A member that has forgotten that, or only uses the new id, can't derive that the new id has ended, too.
+    private void PassOnEnds(IReadOnlyList<SessionPiece> forwards)
+    {
+        SessionPiece[] ends = [.. forwards.Where(piece => piece.State.End is { IsInvalidated: true })];
+        if (ends.Length > 0) Port.Offer(new(ends, Commit: null));
     }
 
     // Somebody whose clock is behind has written what was removed here. Mostly both were at it at once. But if the batch with the removal is no

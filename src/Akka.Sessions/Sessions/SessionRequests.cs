@@ -22,7 +22,13 @@ internal abstract record SessionRequest(SessionId Id, SessionChanges Changes, Pe
 internal sealed record CommitRequest(SessionId Id, SessionChanges Changes, PendingCommit Commit) : SessionRequest(Id, Changes, Commit);
 
 /// <summary>End the session, and drop the pending changes.</summary>
-internal sealed record InvalidateRequest(SessionId Id, SessionChanges Changes, PendingCommit Commit) : SessionRequest(Id, Changes, Commit);
+internal sealed record InvalidateRequest(SessionId Id, SessionChanges Changes, PendingCommit Commit) : SessionRequest(Id, Changes, Commit)
+{
+    /// <summary>
+    /// No live session was found here, but another member may have one. The end is sent anyway, and wins when it arrives there.
+    /// </summary>
+    public bool IsBlind { get; init; }
+}
 
 /// <summary>Write the changes, then change the id.</summary>
 internal sealed record IdChangeRequest(SessionId Id, SessionId Target, SessionChanges Changes, PendingCommit Commit)

@@ -23,6 +23,7 @@ internal sealed class FinalJudge(SimulatedWorld world)
         NoIdWithTwoLives();
         WhatWasAcknowledgedIsThere();
         WhatWasInvalidatedStaysEnded();
+        WhatWasEndedBlindlyHasEnded();
     }
 
     /// <summary>When the retention has passed too.</summary>
@@ -121,11 +122,22 @@ internal sealed class FinalJudge(SimulatedWorld world)
     private void WhatWasInvalidatedStaysEnded()
     {
         var live = LiveIds().Select(world.History.Origin).ToHashSet();
-        foreach (var commit in world.History.Commits.Where(commit => commit.IsPromised(asEnd: true)))
+        foreach (var commit in world.History.Commits.Where(commit => commit.BlindEnd is null && commit.IsPromised(asEnd: true)))
         {
             foreach (var id in commit.Invalidated)
                 Require(!live.Contains(world.History.Origin(id)),
                     $"{id}, invalidated at {commit.At.TotalSeconds:0.000} s by {Name(commit.By)}, lives");
+        }
+    }
+
+    // Also without an acknowledgement. The session may live under a later id, if all members had forgotten that the id was changed.
+    private void WhatWasEndedBlindlyHasEnded()
+    {
+        var live = LiveIds().ToHashSet();
+        foreach (var commit in world.History.Commits.Where(commit => commit.By.Survives(asEnd: true) || commit.IsPromised(asEnd: true)))
+        {
+            if (commit.BlindEnd is { } id && commit.Pending.Task.IsCompleted)
+                Require(!live.Contains(id), $"{id} lives, though {Name(commit.By)} was to end it at {commit.At.TotalSeconds:0.000} s");
         }
     }
 

@@ -17,6 +17,9 @@ internal sealed class Commit(PendingCommit pending, SimulatedMember by, TimeSpan
     /// <summary>The ids that it ended for good.</summary>
     public List<SessionId> Invalidated { get; } = [];
 
+    /// <summary>The id that it was to end, though its member had not found the session.</summary>
+    public SessionId? BlindEnd { get; init; }
+
     public bool IsAcknowledged { get; set; }
 
     /// <summary>What its browser carries from then on.</summary>
@@ -97,9 +100,9 @@ internal sealed class History
         if (accesses.Count == 0 || at >= accesses[^1].At) accesses.Add(new(by, at));
     }
 
-    public Commit Begin(PendingCommit pending, SimulatedMember by, TimeSpan at)
+    public Commit Begin(PendingCommit pending, SimulatedMember by, TimeSpan at, SessionId? blindEnd = null)
     {
-        var commit = new Commit(pending, by, at);
+        var commit = new Commit(pending, by, at) { BlindEnd = blindEnd };
         _open[pending] = commit;
         Commits.Add(commit);
         return commit;

@@ -3,15 +3,33 @@ namespace Akka.Sessions.Expiry;
 /// <summary>Remembers ended sessions and removed attributes until nothing late can bring them back, and then forgets them.</summary>
 internal sealed class Forgetting(GroupSurroundings group, HeldSessions held, MemberStreams streams) : GroupPart(group)
 {
+    // The blind ends of dozens of members must leave room for the ends of sessions that have existed.
+    private const int TombstonesPerBlindEnd = 100;
+
     private readonly Tombstones _ends = new(group.Node.Settings.MaxTombstones, group.Node.Settings.TombstoneRetention);
 
     // Apart from the ends: an application may remove an attribute with every request, and ends are sometimes remembered for longer.
     private readonly Tombstones _removals = new(group.Node.Settings.MaxTombstones, group.Node.Settings.TombstoneRetention);
 
+    // How often this member has sent the end of an id without having found a session. Each time adds a tombstone on all members.
+    private readonly Dictionary<SessionId, int> _blind = [];
+    private int _blindCount;
     private bool _isLogged;
 
     /// <summary>The number of ends and removals that are remembered.</summary>
     public int Count => _ends.Count + _removals.Count;
+
+    /// <summary>
+    /// Returns whether there is room for the end of a session that was not found (<see cref="InvalidateRequest.IsBlind"/>), and counts it.
+    /// Anybody can make up ids, and their ends must not push out others.
+    /// </summary>
+    public bool TryAdmitBlindEnd(SessionId id)
+    {
+        if (_blindCount >= Settings.MaxTombstones / TombstonesPerBlindEnd || _ends.Count >= Settings.MaxTombstones) return false;
+        _blind[id] = _blind.GetValueOrDefault(id) + 1;
+        _blindCount++;
+        return true;
+    }
 
     public void OnNoted(TombstoneNoted noted)
     {
@@ -53,5 +71,6 @@ internal sealed class Forgetting(GroupSurroundings group, HeldSessions held, Mem
         if (tombstone.Removed is { } removed) held.Tell(tombstone.Id, new ForgetRemovedRequest(removed));
         // The session is in use just now, so its end is remembered for another retention.
         else if (!held.TryForget(tombstone.Id)) Port.ToSelf(new TombstoneNoted(tombstone));
+        else if (_blind.Remove(tombstone.Id, out var count)) _blindCount -= count;
     }
 }

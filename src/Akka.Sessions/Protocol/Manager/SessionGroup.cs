@@ -49,8 +49,8 @@ internal sealed class SessionGroup
         _lookups = new(group, _held, Streams, _completeness, _publisher, trust);
         _listings = new(group);
         _expiry = new(group, _held);
-        _waits = new(group.Port, _held, _lookups, _expiry);
         _forgetting = new(group, _held, Streams);
+        _waits = new(group.Port, _held, _lookups, _expiry, _forgetting);
         _leases = new(group, Streams, _completeness);
         _shelves = new(group, _held, _publisher);
     }

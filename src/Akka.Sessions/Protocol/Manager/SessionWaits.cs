@@ -3,11 +3,18 @@ namespace Akka.Sessions.Manager;
 /// <summary>
 /// Requests for sessions that have to wait: one of this member until the session is here, and one of another member until this one can answer.
 /// </summary>
-internal sealed class SessionWaits(IManagerPort port, HeldSessions held, Lookups lookups, ExpiryWatch expiry)
+internal sealed class SessionWaits(IManagerPort port, HeldSessions held, Lookups lookups, ExpiryWatch expiry, Forgetting forgetting)
 {
     /// <summary>Somebody here works with a session. It may have been left to others meanwhile, or has not come yet.</summary>
     public void OnRequest(SessionRequest request)
     {
+        if (request is InvalidateRequest end && (end.IsBlind || end.IsUnanswered))
+        {
+            if (forgetting.TryAdmitBlindEnd(end.Id)) held.End(end with { IsBlind = true });
+            else end.Commit.TrySetResult(new(end.Commit.Level, IsSatisfied: false, [], [], Token: null));
+            return;
+        }
+
         if (held.OnRequest(request)) return;
         var found = new TaskCompletionSource<bool>();
         When(found.Task, () => port.ToSelf(request with { WasSought = true, IsUnanswered = found.Task is { Result: false } }));

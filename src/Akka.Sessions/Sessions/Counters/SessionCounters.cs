@@ -40,7 +40,7 @@ internal sealed class SessionCounters
     public void Written(SessionState before, SessionState after, DateTimeOffset now)
     {
         if (before.Created is null && after.Created is not null && !after.IsEnded) Count(Figure.Created);
-        if (before.IsEnded || after.End is not { } end) return;
+        if (before.IsEnded || before.IsEmpty || after.End is not { } end) return;
         if (end.Reason is SessionEndReason.Moved)
         {
             Count(Figure.IdChanges);

@@ -124,6 +124,9 @@ internal sealed class HeldSessions
         else Create(request);
     }
 
+    /// <summary>Ends a session that need not be here.</summary>
+    public void End(InvalidateRequest request) => _actors.Tell(EntryOf(request.Id, isWhole: true), request);
+
     public void OnUsedBefore(UsedBefore used)
     {
         if (Sessions.TryGet(used.Id, out var handle)) handle.InheritUseOf(used.Former);
