@@ -10,7 +10,8 @@ namespace Akka.Sessions.Settings;
 /// <param name="code">What the application said in code, by key. It wins.</param>
 internal sealed class SettingsReader(Config config, string section, IReadOnlyDictionary<string, object?>? code = null)
 {
-    private static readonly TimeSpan MatchPatience = TimeSpan.FromMilliseconds(100);
+    // The time runs on while the thread waits for a processor, and then a valid name would be refused.
+    private static readonly TimeSpan MatchPatience = TimeSpan.FromSeconds(2);
 
     public string Text(string key) => Said(key)?.ToString() ?? config.GetString(Path(key)) ?? "";
 

@@ -81,7 +81,7 @@ public sealed class HolderRoutesTests
         var board = new ManagerBoard(Members[0]);
         var settings = SettingsTests.Read("") with { Route = "node1" };
         var notes = new MemberNotes(
-            new(Members[0], ProtocolVersion.Current, settings, board, TimeProvider.System, NullLogger.Instance, () => 7), port);
+            new(Members[0], ProtocolVersion.Current, settings, board, new FakeTimeProvider(), NullLogger.Instance, () => 7), port);
 
         foreach (var isReady in new[] { false, true, false, true })
         {

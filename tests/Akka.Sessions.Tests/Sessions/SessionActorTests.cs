@@ -6,6 +6,7 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
 {
     private const int Writer = 7;
     private const string Limits = "max-attribute-size = 1 MiB, max-session-size = 4 MiB";
+    private static readonly FakeTimeProvider Clock = new();
     private readonly SessionEntry _handle = new(SessionId.New());
     private readonly SessionHandles _handles = new();
     private readonly TestKit.TestProbe _manager;
@@ -13,12 +14,12 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
     private readonly SessionSurroundings _surroundings;
 
     public SessionActorTests()
-        : base("akka.test { single-expect-default = 2 m, default-timeout = 2 m }")
+        : base("akka { logger-startup-timeout = 2 m, test { startup-timeout = 2 m, single-expect-default = 2 m, default-timeout = 2 m } }")
     {
         _manager = CreateTestProbe();
         _replicator = CreateTestProbe();
         _surroundings = new SessionSurroundings(
-            Writer, new ProbePort(_manager.Ref, _replicator.Ref), _handles, SettingsTests.Read(Limits), TimeProvider.System);
+            Writer, new ProbePort(_manager.Ref, _replicator.Ref), _handles, SettingsTests.Read(Limits), Clock);
         SessionDispatcher.AddTo(Sys);
         // As the manager does: an actor at the top of a system starts only when its guardian comes to it.
         var parent = Sys.ActorOf(Props.Create(() => new Parent(_handle, _surroundings)));
@@ -190,7 +191,7 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
     {
         Commit("user", "ann");
         _replicator.ExpectMsg<Offer>();
-        var due = new Moment(Now, TimeProvider.System.GetUptime() + TimeSpan.FromHours(1));
+        var due = new Moment(Now, Clock.GetUptime() + TimeSpan.FromHours(1));
         _handle.Touch(due, out _);
 
         Tell(new ExpireRequest(due));
@@ -201,7 +202,7 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
         _replicator.ExpectNoMsg(TimeSpan.FromMilliseconds(50));
     }
 
-    private static new DateTimeOffset Now => TimeProvider.System.GetUtcNow();
+    private static new DateTimeOffset Now => Clock.GetUtcNow();
 
     private void Tell(object message)
     {

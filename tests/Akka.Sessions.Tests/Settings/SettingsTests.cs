@@ -90,7 +90,9 @@ public sealed class SettingsTests
     [Fact]
     public void The_name_filter_is_for_the_whole_name()
     {
-        var filter = Read("attribute-name-filter = \"cart|user\"").Limits.NameFilter!;
+        var read = Read("attribute-name-filter = \"cart|user\"").Limits.NameFilter!;
+        // Without its timeout, which runs on the real clock.
+        var filter = new System.Text.RegularExpressions.Regex(read.ToString(), read.Options, Timeout.InfiniteTimeSpan);
 
         Assert.Matches(filter, "user");
         Assert.DoesNotMatch(filter, "users");

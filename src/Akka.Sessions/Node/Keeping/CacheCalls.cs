@@ -44,12 +44,12 @@ internal sealed class CacheCalls(ISessionCache cache, TimeProvider clock)
         Func<CancellationToken, ValueTask<byte[]?>> call, bool isQuestion, TimeSpan patience, CancellationToken cancellationToken)
     {
         if (!_silence.TryAsk(clock.GetUptime(), out var isProbe)) throw new TimeoutException("The cache does not answer.");
-        using var time = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var began = clock.GetUptime();
         try
         {
             var room = isProbe ? null : await EnterAsync(began, patience, cancellationToken);
-            time.CancelAfter(Left(began, patience));
+            using var timeout = new CancellationTokenSource(Left(began, patience), clock);
+            using var time = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             return await AnswerAsync(call, room, time.Token).WaitAsync(time.Token);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -66,7 +66,12 @@ internal sealed class CacheCalls(ISessionCache cache, TimeProvider clock)
         while (Left(began, patience) is var left && left > TimeSpan.Zero)
         {
             var room = _room;
-            if (await room.WaitAsync(left, cancellationToken)) return room;
+            using var timeout = new CancellationTokenSource(left, clock);
+            using var time = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            var entering = room.WaitAsync(time.Token);
+            await entering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (entering.IsCompletedSuccessfully) return room;
+            cancellationToken.ThrowIfCancellationRequested();
         }
 
         throw new TimeoutException($"The cache has not answered within {patience}.");

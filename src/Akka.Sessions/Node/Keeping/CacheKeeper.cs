@@ -77,7 +77,7 @@ internal sealed class CacheKeeper
         _manager.Tell(new BroughtBack(pieces, merged), ActorRefs.NoSender);
         try
         {
-            await merged.Task.WaitAsync(_node.Settings.CommitTimeout, cancellationToken);
+            await merged.Task.WaitAsync(_node.Settings.CommitTimeout, _node.Clock, cancellationToken);
             return true;
         }
         catch (TimeoutException)
@@ -121,7 +121,7 @@ internal sealed class CacheKeeper
         await _stopping.CancelAsync();
         await _writing;
         if (_isAbandoned) return;
-        using var patience = new CancellationTokenSource(EndPatience);
+        using var patience = new CancellationTokenSource(EndPatience, _node.Clock);
         if (!await WriteAllAsync(patience.Token)) _node.Log.StoppedBeforeCacheHadAll();
     }
 

@@ -153,8 +153,8 @@ internal sealed class CacheWriter
         var tried = new ConcurrentDictionary<SessionId, (WaitingSession Session, Exception? Failure)>();
         var (takesAny, isSilent) = (false, false);
         var isShared = isLast || !_writers.AreSettled || _losses.HasStrangers;
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (!isLast) patience.CancelAfter(Patience);
+        using var timeout = new CancellationTokenSource(isLast ? Timeout.InfiniteTimeSpan : Patience, _node.Clock);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await Parallel.ForEachAsync(sessions, new ParallelOptions { MaxDegreeOfParallelism = WritesAtOnce }, async (session, _) =>
         {
             if (isSilent || patience.IsCancellationRequested || (!takesAny && tried.Count >= WritesAtOnce)) return;

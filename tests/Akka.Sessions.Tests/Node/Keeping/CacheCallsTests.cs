@@ -5,15 +5,19 @@ namespace Akka.Sessions.Tests.Keeping;
 /// <summary>A cache whose client ignores every token, and how members find out what it has lost.</summary>
 public sealed class CacheCallsTests
 {
+    private const int AtOnce = 64;
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly MemberId One = new("one", 1);
     private static readonly MemberId Two = new("two", 2);
 
     private readonly StubbornCache _cache = new();
+
+    // It begins at zero, because an uptime of two thousand years is rounded.
+    private readonly FakeTimeProvider _clock = new(DateTimeOffset.MinValue);
     private readonly CacheCalls _calls;
 
-    public CacheCallsTests() => _calls = new(_cache, TimeProvider.System);
+    public CacheCallsTests() => _calls = new(_cache, _clock);
 
     [Fact]
     public async Task Nobody_waits_for_a_cache_that_hangs_and_calls_that_hang_are_few()
@@ -22,20 +26,36 @@ public sealed class CacheCallsTests
 
         for (var round = 0; round < 10; round++)
         {
-            await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => Assert.ThrowsAsync<TimeoutException>(AskAsync)));
+            Task[] asked = [.. Enumerable.Range(0, 100).Select(_ => Assert.ThrowsAsync<TimeoutException>(AskAsync))];
+            _clock.Advance(Soon);
+            await Task.WhenAll(asked);
         }
 
-        Assert.InRange(_cache.Calls, 1, 70);
+        await _cache.CalledAsync(AtOnce);
+        Assert.Equal(AtOnce, _cache.Calls);
     }
 
     [Fact]
     public async Task Many_who_ask_at_once_all_get_an_answer_though_it_takes_longer_than_for_one()
     {
-        var patience = TimeSpan.FromSeconds(2);
-        _cache.Delay = patience / 8;
+        const int Rounds = 10;
+        var gate = new TaskCompletionSource();
+        _cache.Gate = gate.Task;
+        Task[] asked = [.. Enumerable.Range(0, Rounds * AtOnce).Select(_ => _calls.GetAsync("a", Patience, CancellationToken.None))];
 
-        // Ten times as many as may ask at the same time.
-        await Task.WhenAll(Enumerable.Range(0, 640).Select(_ => _calls.GetAsync("a", patience, CancellationToken.None)));
+        for (var round = 1; round <= Rounds; round++)
+        {
+            await _cache.CalledAsync(round * AtOnce);
+            _clock.Advance(Patience / 4);
+            var answered = gate;
+            gate = new();
+            _cache.Gate = gate.Task;
+            answered.SetResult();
+            // No time passes between an answer and the moment at which its caller gets it.
+            while (asked.Count(ask => ask.IsCompleted) < round * AtOnce) await Task.Yield();
+        }
+
+        await Task.WhenAll(asked);
     }
 
     [Fact]
@@ -43,7 +63,10 @@ public sealed class CacheCallsTests
     {
         var gate = new TaskCompletionSource();
         _cache.Gate = gate.Task;
-        await Assert.ThrowsAsync<TimeoutException>(AskAsync);
+        var first = AskAsync();
+        await _cache.CalledAsync(1);
+        _clock.Advance(Soon);
+        await Assert.ThrowsAsync<TimeoutException>(() => first);
         await Assert.ThrowsAsync<TimeoutException>(AskAsync);
         Assert.Equal(1, _cache.Calls);
 
@@ -174,11 +197,16 @@ public sealed class CacheCallsTests
 
         public Task Gate { get; set; } = Task.CompletedTask;
 
-        public TimeSpan Delay { get; set; }
-
         public bool Refuses { get; set; }
 
         public int Calls => Volatile.Read(ref _calls);
+
+        public async Task CalledAsync(int times)
+        {
+            var deadline = Task.Delay(TimeSpan.FromMinutes(2));
+            while (Calls < times && !deadline.IsCompleted) await Task.Yield();
+            Assert.True(Calls >= times, $"The cache was called {Calls} of {times} times.");
+        }
 
         public void Restore(Dictionary<string, byte[]> entries)
         {
@@ -205,11 +233,11 @@ public sealed class CacheCallsTests
             Entries.TryRemove(key, out _);
         }
 
-        private async Task AnswerAsync()
+        private Task AnswerAsync()
         {
+            var gate = Gate;
             Interlocked.Increment(ref _calls);
-            await Gate;
-            if (Delay > TimeSpan.Zero) await Task.Delay(Delay);
+            return gate;
         }
     }
 }

@@ -10,7 +10,8 @@ public sealed class CacheEntriesTests
 
     public CacheEntriesTests()
     {
-        _entries = new(CachedSession.DefaultContext, TimeSpan.FromMinutes(20), new(_cache, TimeProvider.System), TimeProvider.System);
+        var clock = new FakeTimeProvider();
+        _entries = new(CachedSession.DefaultContext, TimeSpan.FromMinutes(20), new(_cache, clock), clock);
         _digests.Add(_id);
     }
 

@@ -99,6 +99,7 @@ public sealed class SessionEventQueueTests
 
         for (byte i = 0; i < 2; i++) queue.Tell(Set(Pieces.Id(1), i));
         // Nobody else was told yet, so what is waited for is the first handler.
+        Assert.True(SpinWait.SpinUntil(() => !stuck.IsEmpty, Patience));
         Assert.True(SpinWait.SpinUntil(time.TryEndWait, Patience));
         Assert.True(SpinWait.SpinUntil(() => others.Contains(1), Patience));
         Assert.Equal([0], stuck);
@@ -216,7 +217,7 @@ public sealed class SessionEventQueueTests
 
     private SessionEventQueue Queue(string hocon, TimeProvider? clock = null)
     {
-        var queue = new SessionEventQueue(SettingsTests.Read(hocon), _counters, clock ?? TimeProvider.System, NullLogger.Instance);
+        var queue = new SessionEventQueue(SettingsTests.Read(hocon), _counters, clock ?? new FakeTimeProvider(), NullLogger.Instance);
         queue.Open(_subscriptions);
         return queue;
     }
