@@ -5,6 +5,9 @@ namespace Akka.Sessions.Web;
 /// <summary>The log events of the web side, ids 4000 to 4099. They name a session by its hash, as <c>ISession.Id</c> does.</summary>
 internal static partial class Log
 {
+    /// <summary>The events that one fault of the cluster causes in every request. Their repeats are counted.</summary>
+    public static readonly int[] OfEveryRequest = [4001, 4003, 4004, 4005, 4006, 4009, 4010, 4040, 4041];
+
     [LoggerMessage(4000, LogLevel.Debug, "A session cookie without a valid session id was ignored ({Length} characters)")]
     public static partial void CookieRefused(this ILogger log, int length);
 

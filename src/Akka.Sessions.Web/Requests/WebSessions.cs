@@ -18,6 +18,7 @@ internal sealed class WebSessions(
     WebMeter meter,
     LoneNodes loneNodes,
     ILogger<WebSessions> log,
+    RepeatedLines repeated,
     IDataProtectionProvider? protection = null,
     IHolderRoutes? holders = null)
 {
@@ -43,7 +44,7 @@ internal sealed class WebSessions(
 
     public LoneNodes LoneNodes => loneNodes;
 
-    public ILogger Log => log;
+    public ILogger Log => field ??= repeated.Counting(log, Web.Log.OfEveryRequest);
 
     /// <summary>
     /// Whether a value that could not be read counts as absent. If no value of its type can ever be read, the application is wrong and not

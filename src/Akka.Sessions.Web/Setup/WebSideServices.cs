@@ -1,5 +1,6 @@
 using Akka.Sessions.Hosting;
 using Akka.Sessions.Keeping;
+using Akka.Sessions.Node;
 using Akka.Sessions.Web.Circuits;
 using Akka.Sessions.Web.Health;
 using Akka.Sessions.Web.Keeping;
@@ -26,6 +27,7 @@ internal static class WebSideServices
 
         services.AddSingleton<WebSideMarker>();
         services.AddSingleton<WebMeter>();
+        services.AddSingleton<RepeatedLines>();
         services.AddSingleton<WebSessions>();
         services.AddSingleton<LoneNodes>();
         services.TryAddSingleton<ISessionValueSerializer, JsonValueSerializer>();

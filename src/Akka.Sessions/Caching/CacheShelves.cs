@@ -6,19 +6,15 @@ namespace Akka.Sessions.Caching;
 /// The sessions that hold the entries of the cache. What is written to them merges and travels as the attributes of any session do. Usually
 /// every node holds all, so nobody is asked for one. With <c>akka.sessions.copies</c> only some do, and others ask them.
 /// </summary>
-internal sealed class CacheShelves(SessionManager manager, ILogger log)
+internal sealed class CacheShelves(SessionManager manager, TimeProvider clock, ILogger log)
 {
     // Of the time that a commit may take: a member that hangs gets the entry when it goes on, and nobody has to wait for that.
     private const int PartsOfTimeout = 5;
 
-    // Many calls may fail in a second.
-    private const long MillisecondsBetweenWarnings = 60_000;
-
     // While nobody can tell what there is.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    private readonly CachePatience _patience = new();
-    private long _warnedAt = -MillisecondsBetweenWarnings;
+    private readonly CachePatience _patience = new(clock);
 
     /// <summary>The node of the present life; <see langword="null"/> before the host has started.</summary>
     public SessionNode? Node => manager.Current;
@@ -39,7 +35,7 @@ internal sealed class CacheShelves(SessionManager manager, ILogger log)
     /// <exception cref="TimeoutException">Nobody could tell in time.</exception>
     public async ValueTask<AttributeSet> FindElsewhereAsync(CacheKey key, CancellationToken cancellationToken)
     {
-        var began = Environment.TickCount64;
+        var began = clock.GetTimestamp();
         var found = await SearchAsync(key, () => _patience.Left(Node, began).Left, cancellationToken).ConfigureAwait(false);
         return found?.Attributes ?? throw new TimeoutException(_patience.Left(Node, began).Reason);
     }
@@ -75,7 +71,7 @@ internal sealed class CacheShelves(SessionManager manager, ILogger log)
         {
             if (node is null) throw new InvalidOperationException("The host has not started yet.");
             node.ThrowIfStopped();
-            var (commit, began) = (new PendingCommit(level, reachableOnly: true), Environment.TickCount64);
+            var (commit, began) = (new PendingCommit(level, reachableOnly: true), clock.GetTimestamp());
             if (node.Board.Standing.Placement.IsEverywhere || IsHere(shelf)) Commit(node, shelf, changes, commit);
             else await CommitElsewhereAsync(node, shelf, changes, commit, began, cancellationToken).ConfigureAwait(false);
             await commit.Task.WaitAsync(LeftOf(node, began), node.Clock, cancellationToken).ConfigureAwait(false);
@@ -88,7 +84,7 @@ internal sealed class CacheShelves(SessionManager manager, ILogger log)
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            Warn(e);
+            log.CacheNotWritten(e.Message);
             return false;
         }
     }
@@ -96,7 +92,7 @@ internal sealed class CacheShelves(SessionManager manager, ILogger log)
     // Returns null if nobody can tell in time.
     private async Task<SessionState?> SearchAsync(CacheKey key, Func<TimeSpan> left, CancellationToken cancellationToken)
     {
-        for (; ; await Task.Delay(Pause, cancellationToken).ConfigureAwait(false))
+        for (; ; await Task.Delay(Pause, clock, cancellationToken).ConfigureAwait(false))
         {
             if (IsHere(key.Shelf)) return StateOf(key.Shelf);
             if (left() is var time && time <= TimeSpan.Zero) return null;
@@ -131,17 +127,10 @@ internal sealed class CacheShelves(SessionManager manager, ILogger log)
             shelf, there ?? SessionState.Empty, ChangesOf(changes, there?.IdleTimeout is not null, node), commit);
     }
 
-    private static TimeSpan LeftOf(SessionNode node, long began)
+    private TimeSpan LeftOf(SessionNode node, long began)
     {
-        var left = (node.Settings.CommitTimeout / PartsOfTimeout) - TimeSpan.FromMilliseconds(Environment.TickCount64 - began);
+        var left = (node.Settings.CommitTimeout / PartsOfTimeout) - clock.GetElapsedTime(began);
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
-    }
-
-    private void Warn(Exception failure)
-    {
-        var (now, before) = (Environment.TickCount64, Volatile.Read(ref _warnedAt));
-        if (now - before < MillisecondsBetweenWarnings) return;
-        if (Interlocked.CompareExchange(ref _warnedAt, now, before) == before) log.CacheNotWritten(failure.Message);
     }
 
     // It never ends: a session that has ended cannot live again, and a key can.

@@ -5,6 +5,9 @@ namespace Akka.Sessions.Caching;
 /// <summary>What the distributed cache logs: ids 2110 to 2119.</summary>
 internal static partial class Log
 {
+    /// <summary>The events that one fault may cause in every call.</summary>
+    public static readonly int[] OfEveryCall = [2110, 2111];
+
     [LoggerMessage(2110, LogLevel.Warning, "The distributed cache cannot be written, so requests go on without it: {Reason}")]
     public static partial void CacheNotWritten(this ILogger log, string reason);
 

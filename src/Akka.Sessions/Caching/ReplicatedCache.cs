@@ -23,15 +23,17 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
     private readonly TimeProvider _clock;
     private readonly ILogger _log;
     private readonly ITimer _timer;
+    private readonly RepeatedLines _repeated;
     private int _isLooking;
     private bool _isUsed;
 
     public ReplicatedCache(SessionManager manager, TimeProvider clock, ILoggerFactory loggers, IServiceProvider? services = null)
     {
         _manager = manager;
-        _log = loggers.CreateLogger("Akka.Sessions");
+        _repeated = new(clock);
+        _log = _repeated.Counting(loggers.CreateLogger("Akka.Sessions"), Log.OfEveryCall);
         _clock = clock;
-        _shelves = new(manager, _log);
+        _shelves = new(manager, clock, _log);
         _uses = new(_shelves);
         _copies = new(services, _shelves, clock, _log);
         _sweep = new(_shelves, _uses, _copies.OnWritten);
@@ -113,6 +115,7 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
     {
         if (_copies.AreThere) _manager.EntryWritten = null;
         _timer.Dispose();
+        _repeated.Dispose();
     }
 
     private static Dictionary<string, byte[]?> Change(CacheKey place, byte[]? entry) =>

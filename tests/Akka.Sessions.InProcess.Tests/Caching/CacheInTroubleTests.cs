@@ -51,7 +51,7 @@ public sealed class CacheInTroubleTests
         await using var cluster = await SessionCluster.StartOnNetworkAsync(2, clock: clock);
         using var cache = new ReplicatedCache((SessionManager)cluster[0].Manager, clock, NullLoggerFactory.Instance);
         await cache.SetStringAsync("tea", "green", new DistributedCacheEntryOptions { SlidingExpiration = Minute });
-        var cutOff = new CacheShelves((SessionManager)cluster[1].Manager, NullLogger.Instance);
+        var cutOff = new CacheShelves((SessionManager)cluster[1].Manager, clock, NullLogger.Instance);
         var sweep = new CacheSweep(cutOff, new(cutOff), _ => { });
 
         await cluster.PartitionAsync([0], [1]);
@@ -87,7 +87,7 @@ public sealed class CacheInTroubleTests
     }
 
     private static AttributeSet ShelfOf(OpenCache open, string key) =>
-        new CacheShelves((SessionManager)open.Cluster[0].Manager, NullLogger.Instance).At(CacheKey.Of(key).Shelf);
+        new CacheShelves((SessionManager)open.Cluster[0].Manager, open.Clock, NullLogger.Instance).At(CacheKey.Of(key).Shelf);
 
     private sealed class OneThread : SynchronizationContext
     {

@@ -143,7 +143,7 @@ public sealed class HybridCacheTests
         all.AddHybridCache();
         using var services = all.BuildServiceProvider();
         var clock = new ShiftedTime();
-        var copies = new LocalCopies(services, new(new SessionManager(), NullLogger.Instance), clock, NullLogger.Instance);
+        var copies = new LocalCopies(services, new(new SessionManager(), clock, NullLogger.Instance), clock, NullLogger.Instance);
         var month = new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromDays(30) };
         var place = CacheKey.Of("tea");
         copies.Note(place, "tea");

@@ -8,10 +8,12 @@ using HostLogLevel = Microsoft.Extensions.Logging.LogLevel;
 namespace Akka.Sessions.Hosting;
 
 /// <summary>
-/// Writes Akka.NET's log to the host's log. <c>akka.loggers</c> names this type, and it finds the logger factory in the setup. Messages of
-/// the transport are shortened: while a node is away, Akka.NET repeats them, with stack traces.
+/// Writes Akka.NET's log to the host's log. <c>akka.loggers</c> names this type, and it finds the logger factory in the setup. While a node is
+/// away, Akka.NET repeats its messages, so repeats are counted, and the messages of the transport lose their stack traces.
 /// </summary>
+#pragma warning disable CA1001 // An actor disposes what it has when it stops.
 internal sealed class HostLogger : ReceiveActor
+#pragma warning restore CA1001
 {
     private const string Category = "Akka";
     private const string RemoteCategory = "Akka.Remote";
@@ -23,11 +25,11 @@ internal sealed class HostLogger : ReceiveActor
     // each failed handshake, whose reason is already in the message before it.
     private const string HungUpBeforeTls = "Channel is closed";
     private const string Rejected = "Rejected incoming connection";
-    private const int MaxRemembered = 1000;
-    private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
+    // Each message that is sent while a connection or the actor system ends gets a long line of its own.
+    private const string DeadLetter = "dead letters encountered";
 
     private readonly Dictionary<string, ILogger> _loggers = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, DateTime> _said = new(StringComparer.Ordinal);
+    private readonly RepeatedLines _repeated = new(TimeProvider.System);
     private ILoggerFactory? _factory;
     private bool _hasAutoDowning;
 
@@ -45,6 +47,8 @@ internal sealed class HostLogger : ReceiveActor
             .StartsWith("Akka.Cluster.AutoDowning", StringComparison.Ordinal);
     }
 
+    protected override void PostStop() => _repeated.Dispose();
+
     private void Write(LogEvent entry)
     {
         if (_factory is null) return;
@@ -52,38 +56,31 @@ internal sealed class HostLogger : ReceiveActor
         if (!_loggers.TryGetValue(category, out var logger)) _loggers[category] = logger = _factory.CreateLogger(category);
         var (level, text, cause) = (LevelOf(entry.LogLevel()), entry.Message?.ToString() ?? "", entry.Cause);
         if (_hasAutoDowning && text.StartsWith(UntrueOfAutoDowning, StringComparison.Ordinal)) return;
+        var subject = text.Contains(DeadLetter, StringComparison.Ordinal) ? DeadLetter : text;
         if (IsOfTransport(category, cause))
         {
-            if (!MustBeKnown(text, cause, entry.Timestamp)) level = HostLogLevel.Debug;
+            if (cause is not null) subject = InnermostOf(cause).Message;
+            if (!IsNews(text, cause, subject)) level = HostLogLevel.Debug;
             if (!logger.IsEnabled(HostLogLevel.Debug)) (text, cause) = (InOneLine(text, cause), null);
         }
 
+        if (level > HostLogLevel.Debug && logger.IsEnabled(level) && !_repeated.IsFirst(subject, new(logger, level, Log.OfAkka, text)))
+            level = HostLogLevel.Debug;
         if (logger.IsEnabled(level)) logger.WrittenByAkka(level, text, entry.LogSource ?? "", cause);
     }
 
     // The end of a connection is no news: if a member cannot be reached, the cluster says so.
-    private bool MustBeKnown(string text, Exception? cause, DateTime now) =>
+    private static bool IsNews(string text, Exception? cause, string reason) =>
         !text.Contains(EndOfConnection, StringComparison.Ordinal)
             && !text.StartsWith(Rejected, StringComparison.Ordinal)
             && cause?.GetType().Name != EndOfConnection
-            && (cause is null ? text : InnermostOf(cause).Message) is var reason
-            && reason != HungUpBeforeTls
-            && IsNew(reason, now);
+            && reason != HungUpBeforeTls;
 
     // The text may contain the stack trace of an exception that is not passed on.
     private static string InOneLine(string text, Exception? cause)
     {
         var line = text.Split('\n', 2)[0].TrimEnd();
         return cause is null ? line : $"{line}: {InnermostOf(cause).Message}";
-    }
-
-    private bool IsNew(string text, DateTime now)
-    {
-        if (_said.TryGetValue(text, out var before) && now - before < RepeatInterval) return false;
-        // Somebody who sends garbage to the cluster port causes ever new texts.
-        if (_said.Count >= MaxRemembered) _said.Clear();
-        _said[text] = now;
-        return true;
     }
 
     // An event that was logged under a name has no class. There are only a few categories for these, since the logger of each is kept.
