@@ -4,7 +4,7 @@ namespace Akka.Sessions.Node;
 
 /// <summary>
 /// The application's keys, which all members share. This process has all of them in memory, also those that another member adds later. It
-/// adds them again in each new life of its node. So the keys survive even if all members of a cluster are removed.
+/// offers them whenever its cluster lacks one. So a key survives if all members are removed, or if it was made in a cluster that the node left.
 /// </summary>
 /// <remarks>Whoever needs a key may block a thread, so nothing here continues in the caller's context.</remarks>
 internal sealed class SharedKeyRing : ISharedKeyRing
@@ -39,9 +39,8 @@ internal sealed class SharedKeyRing : ISharedKeyRing
     public void Open(SessionNode node)
     {
         _node = node;
-        node.Keys.Follow(node.Actor, Learn);
-        var known = Known;
-        if (!known.IsEmpty) _ = node.Keys.ChangeAsync(keys => known.Aggregate(keys, (all, key) => all.Add(key)));
+        node.Keys.Follow(node.Actor, shared => Learn(node, shared));
+        Offer();
     }
 
     public async ValueTask<SharedKeys> ReadAsync(CancellationToken cancellationToken = default)
@@ -71,7 +70,9 @@ internal sealed class SharedKeyRing : ISharedKeyRing
         var isConfirmed = await node.Keys
             .ChangeAsync(keys => isFirst && keys.Count > 0 ? keys : keys.Add(key), node.Board.Standing.View.Majority, cancellationToken)
             .ConfigureAwait(false);
-        Learn(await node.Keys.ReadAsync(cancellationToken: cancellationToken).ConfigureAwait(false) ?? Enumerable.Repeat(key, 1));
+        var shared = await node.Keys.ReadAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        if (shared is null) Remember([key]);
+        Learn(node, shared);
         return isConfirmed;
     }
 
@@ -106,11 +107,23 @@ internal sealed class SharedKeyRing : ISharedKeyRing
         if (node.IsStopped) return false;
         var members = node.Board.Standing is { IsUp: true } standing ? standing.View.Majority : 1;
         var found = await node.Keys.ReadAsync(members, cancellationToken).ConfigureAwait(false);
-        Learn(found ?? await node.Keys.ReadAsync(cancellationToken: cancellationToken).ConfigureAwait(false) ?? Enumerable.Empty<string>());
+        Learn(node, found ?? await node.Keys.ReadAsync(cancellationToken: cancellationToken).ConfigureAwait(false));
         return found is not null;
     }
 
-    private void Learn(IEnumerable<string> found)
+    // An answer may come from a former life of the node, or not at all. Then it doesn't say what the present cluster has.
+    private void Learn(SessionNode from, IEnumerable<string>? shared)
+    {
+        Remember(shared ?? []);
+        if (from != _node || !Known.IsSubsetOf(shared ?? [])) Offer();
+    }
+
+    private void Offer()
+    {
+        if (!Known.IsEmpty) _ = Node.Keys.ChangeAsync(shared => Known.Except(shared).Aggregate(shared, (all, key) => all.Add(key)));
+    }
+
+    private void Remember(IEnumerable<string> found)
     {
         int added;
         lock (_gate)
