@@ -37,6 +37,20 @@ public sealed class DowningTests
     }
 
     [Fact]
+    public async Task Of_two_members_that_lose_each_other_and_reach_a_third_only_the_younger_is_removed()
+    {
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(3, ByNumber);
+        var byAge = Akka.Cluster.Cluster.Get(cluster[0].System).State.Members.Order(Akka.Cluster.Member.AgeOrdering)
+            .Select(member => Enumerable.Range(0, 3).Single(node => cluster[node].Id.Address == member.Address.ToString())).ToArray();
+
+        cluster.Network.Partition([byAge[0]], [byAge[2]]);
+        await cluster[byAge[2]].System.WhenTerminated.WaitAsync(TimeSpan.FromMinutes(2));
+
+        await Eventually.HoldsAsync("two members", () => byAge[..2].All(node =>
+            Akka.Cluster.Cluster.Get(cluster[node].System) is { IsTerminated: false, State: { Members.Count: 2, Unreachable.Count: 0 } }));
+    }
+
+    [Fact]
     public async Task The_smaller_side_ends_and_takes_with_it_what_it_alone_had()
     {
         await using var cluster = await SessionCluster.StartOnNetworkAsync(3, SessionCluster.KeepMajority);

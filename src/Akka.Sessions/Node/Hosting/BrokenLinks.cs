@@ -1,0 +1,44 @@
+namespace Akka.Sessions.Hosting;
+
+/// <summary>
+/// Decides whom to remove when members have lost each other, and both still reach the rest. The split brain resolver would remove both ends
+/// of each broken link, and one is enough. Every member that has the same state of the cluster comes to the same result.
+/// </summary>
+/// <param name="Members">The members that count for a majority, the oldest first.</param>
+/// <param name="Joining">The other members. One of them is never the reason to remove a member that counts.</param>
+/// <param name="Links">Who can't reach whom.</param>
+/// <param name="Informed">The members that have seen this state of the cluster, and so are connected in some way.</param>
+internal sealed record BrokenLinks(
+    IReadOnlyList<MemberId> Members,
+    IReadOnlyList<MemberId> Joining,
+    IReadOnlyCollection<(MemberId From, MemberId To)> Links,
+    IReadOnlySet<MemberId> Informed)
+{
+    /// <summary>
+    /// Returns the members without which all others reach each other. Returns none if the network is simply cut, or if this side of it may
+    /// have no majority, because then both sides must decide by the same rule.
+    /// </summary>
+    public HashSet<MemberId> ToRemove()
+    {
+        HashSet<MemberId> all = [.. Members, .. Joining];
+        var links = Links.Where(link => all.Contains(link.From) && all.Contains(link.To)).ToArray();
+        if (!links.Any(link => Informed.Contains(link.To)) || Members.Count(Informed.Contains) * 2 <= Members.Count) return [];
+
+        var apart = links.Concat(links.Select(link => (From: link.To, To: link.From))).Distinct().ToLookup(link => link.From, link => link.To);
+        // These have crashed, or are on the other side of a cut.
+        var removed = links.Select(link => link.To).Where(member => !Informed.Contains(member)).ToHashSet();
+        foreach (var group in new[] { Members, Joining })
+        {
+            var open = group.Where(member => !removed.Contains(member)).ToList();
+            while (open.Count > 0)
+            {
+                // Keeps the member that costs the fewest others. Of several it keeps the oldest, so a node that comes back displaces nobody.
+                var kept = open.MinBy(member => apart[member].Count(open.Contains));
+                removed.UnionWith(apart[kept]);
+                open.RemoveAll(member => member == kept || removed.Contains(member));
+            }
+        }
+
+        return removed;
+    }
+}
