@@ -3,6 +3,8 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Hosting.SBR;
 using Akka.Hosting;
+using Akka.Management;
+using Akka.Management.Cluster.Bootstrap;
 using Akka.Remote.Hosting;
 using Akka.Sessions.InProcess.Tests.Cluster;
 using Microsoft.Extensions.Configuration;
@@ -215,6 +217,36 @@ public sealed class HostedClusterTests
             await host.StopAsync();
             host.Dispose();
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Akka_Management_without_Cluster_Bootstrap_changes_nothing(bool hasList)
+    {
+        var port = FreePorts.FindOne();
+        FreePorts.Release([port]);
+
+        using var host = await StartAsync(
+            (akka, services) => akka.WithClustering().WithAkkaManagement(autoStart: false).WithSessions(services),
+            hasList ? $"127.0.0.1:{port}" : null);
+
+        await Eventually.HoldsAsync("joined", () => SessionsOf(host).Status.IsReady);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Cluster_Bootstrap_counts_instead_of_the_list_also_if_the_application_starts_it_later()
+    {
+        var (port, log) = (FreePorts.FindOne(), new RecordedLog());
+
+        using var host = await StartAsync(
+            akka => akka.WithRemoting("127.0.0.1", port).WithClustering().WithClusterBootstrap("shop", autoStart: false).WithSessions(),
+            $"127.0.0.1:{port}",
+            log);
+
+        Assert.True(log.Says("Cluster Bootstrap finds the nodes"), string.Join('\n', log.Lines));
+        await host.StopAsync();
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Numerics;
 
 namespace Akka.Sessions.Hosting;
 
@@ -13,6 +12,9 @@ internal readonly record struct OwnAddress(NodeAddress Address, string ListensAt
 /// <param name="Own">Those on this machine. A node takes the first one that is free.</param>
 internal sealed record FoundNodes(IReadOnlyList<NodeAddress> All, IReadOnlyList<OwnAddress> Own)
 {
+    /// <summary>The names can be reached only by IPv6.</summary>
+    public bool NeedsVersion6 { get; init; }
+
     /// <summary>Returns the nodes behind one name, in the same order on each machine.</summary>
     /// <param name="node">The name and the port of all of them.</param>
     /// <param name="addresses">The addresses that the name leads to.</param>
@@ -21,21 +23,8 @@ internal sealed record FoundNodes(IReadOnlyList<NodeAddress> All, IReadOnlyList<
         [.. addresses.Select(address => node with { Host = address.ToString() }).OrderBy(found => found.Host, StringComparer.Ordinal)],
         [.. own.Select(address => new OwnAddress(node with { Host = address.ToString() }, address.ToString()))]);
 
-    /// <summary>
-    /// Returns the addresses of this machine, and first the one in the network in which most other nodes are, because they look for it there.
-    /// </summary>
-    public static IPAddress[] NearestTo(IPAddress[] others, IEnumerable<IPAddress> own) =>
-        [.. own.OrderByDescending(address => others.Sum(other => CommonBits(address, other)))];
-
     /// <summary>Returns all nodes, with this one by the address by which it is known, if the list has another address of this machine for it.</summary>
     public IReadOnlyList<NodeAddress> SeenFrom(NodeAddress self) => All.Contains(self)
         ? All
         : [.. All.Select(node => Own.Any(own => own.Address == node) ? self : node).Distinct()];
-
-    private static int CommonBits(IPAddress one, IPAddress other)
-    {
-        var differences = one.GetAddressBytes().Zip(other.GetAddressBytes(), (a, b) => (byte)(a ^ b)).ToArray();
-        var equal = differences.TakeWhile(difference => difference == 0).Count();
-        return (equal * 8) + (equal < differences.Length ? BitOperations.LeadingZeroCount((uint)differences[equal]) - 24 : 0);
-    }
 }

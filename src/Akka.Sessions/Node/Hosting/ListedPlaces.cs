@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
@@ -21,15 +20,21 @@ internal sealed class ListedPlaces
     private readonly string _system;
     private readonly string _scheme;
     private readonly Func<ThisMachine> _machine;
-    private readonly ConcurrentDictionary<string, IPAddress[]> _resolved = new(StringComparer.Ordinal);
+    private readonly TimeProvider _clock;
+    private readonly NameLookups _names;
+
+    // What the latest actor system that got its place here was told about names.
+    private bool? _usesVersion6;
 
     /// <param name="nodes">The list.</param>
     /// <param name="typed">The HOCON that the application has set.</param>
     /// <param name="system">The name of the actor system.</param>
     /// <param name="machine">Returns the machine on which this process runs, with the addresses that it has now.</param>
+    /// <param name="clock">Measures how long names take.</param>
     /// <exception cref="SessionSettingsException">The list can't be read.</exception>
-    public ListedPlaces(string nodes, Config typed, string system, Func<ThisMachine> machine)
+    public ListedPlaces(string nodes, Config typed, string system, Func<ThisMachine> machine, TimeProvider clock)
     {
+        (_clock, _names) = (clock, new(clock));
         (_said, _typed, _system, _machine) = (new(typed), typed, system, machine);
         _scheme = typed.GetBoolean($"{SystemRequirements.Transport}.enable-ssl", false) ? "akka.ssl.tcp" : "akka.tcp";
         _list = NodeList.Read(nodes, _said.Port ?? NodeList.UsualPort);
@@ -44,50 +49,64 @@ internal sealed class ListedPlaces
     /// <summary>The setting that has the port of this node.</summary>
     public string PortSetting => _said.Port is null ? $"{SessionsSection.Name}:{nameof(SessionsOptions.Nodes)}" : SystemFactory.PortKey;
 
+    private string[] Unanswered => [.. _list.Where(node => !node.IsIp && !_names.IsAnswered(node.Host)).Select(node => node.Host)];
+
     /// <summary>
     /// Returns a place for each address of the list on this machine. The node takes the first free one. If none is here, waits as long as a name
     /// may still lead to this machine.
     /// </summary>
     /// <exception cref="SessionSettingsException">The list does not name this machine. The message says what to do.</exception>
-    public async Task<IReadOnlyList<NodePlace>> WaitAsync(TimeProvider clock, ILogger log, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<NodePlace>> WaitAsync(ILogger log, CancellationToken cancellationToken)
     {
-        var begun = clock.GetTimestamp();
+        var begun = _clock.GetTimestamp();
         for (var isFirst = true; ; isFirst = false)
         {
             var places = await FindAsync();
-            if (places.Count > 0) return Checked(places);
-            var reason = await _machine().ExplainAbsenceAsync(_list);
-            if (_list.All(node => node.IsIp) || clock.GetElapsedTime(begun) >= Patience) throw new SessionSettingsException(reason);
-            if (isFirst) log.WaitingForName(Patience, reason);
-            await Task.Delay(Pause, clock, cancellationToken);
+            var isLate = _list.All(node => node.IsIp) || _clock.GetElapsedTime(begun) >= Patience;
+            // Without an answer for the only name, a node can't know whether there are others.
+            if (places.Count > 0 && (isLate || IsOverridden || _list.Count > 1 || Unanswered is []))
+            {
+                _usesVersion6 = places[0].NeedsVersion6;
+                return Checked(places);
+            }
+
+            if (isLate) throw new SessionSettingsException(await ExplainAsync(isFound: false));
+            if (isFirst) log.WaitingForName(Patience, await ExplainAsync(isFound: places.Count > 0));
+            await Task.Delay(Pause, _clock, cancellationToken);
         }
     }
 
     /// <summary>Returns the places that this node could take now; none if the list does not lead to this machine.</summary>
-    public async Task<IReadOnlyList<NodePlace>> FindAsync() => PlacesIn(await LookAsync(_machine()));
+    public async Task<IReadOnlyList<NodePlace>> FindAsync() => PlacesIn(await Machine().FindAsync(_list, _said.Family));
 
     /// <summary>Finds the nodes again for a running one.</summary>
     /// <param name="self">The address of the running node.</param>
     /// <returns>
-    /// Its place, which is elsewhere if the machine has got another address, or if more nodes have come behind the name that is this node's
-    /// address. Null if the list does not lead here now.
+    /// Its place, which is elsewhere if the machine has got another address, if more nodes have come behind the name that is this node's
+    /// address, or if the names need another family of addresses. Null if the list does not lead here now.
     /// </returns>
     public async Task<NodePlace?> FindAgainAsync(Address self)
     {
-        var machine = _machine();
-        var found = await LookAsync(machine);
+        var machine = Machine();
+        var found = await machine.FindAsync(_list, _said.Family);
         var present = new NodeAddress(self.Host.Trim('[', ']'), self.Port!.Value);
-        if (_said.Host is not null) return PlaceOf(present, found, _said.With([present]));
+        // Names that were unknown at the start may need the other family, and Akka.NET reads that setting only once.
+        var isDeaf = _said.Family is null && found.NeedsVersion6 != (_usesVersion6 ?? found.NeedsVersion6) && found.All.Any(node => !node.IsIp);
+        if (_said.Host is not null) return PlaceOf(present, found, _said.With([present])) with { IsElsewhere = isDeaf };
         OwnAddress[] own = IPAddress.TryParse(present.Host, out var ip) && machine.IsOurs(ip)
             ? [new(present, present.Host)]
             : [.. found.Own.Where(own => own.Address.Host == present.Host)];
         return own.Length > 0
-            ? PlaceOf(present, found, _said.With(own[0]))
+            ? PlaceOf(present, found, _said.With(own[0])) with { IsElsewhere = isDeaf }
             : PlacesIn(found).Select(place => place with { IsElsewhere = true }).FirstOrDefault();
     }
 
-    /// <summary>Returns the whole configuration of a node at this place.</summary>
-    public Config Complete(NodePlace place) => NodeConfig.Complete(_typed, place);
+    /// <summary>Returns the whole configuration of a node that starts at this place.</summary>
+    public Config Complete(NodePlace place)
+    {
+        _usesVersion6 = place.NeedsVersion6;
+        return NodeConfig.Complete(_typed, place);
+    }
 
     private static IReadOnlyList<NodePlace> Checked(IReadOnlyList<NodePlace> places) => places[0].Nodes is { Count: > NodeList.MostNodes } nodes
         ? throw new SessionSettingsException($"The names in {nameof(SessionsOptions.Nodes)} lead to {nodes.Count} addresses; at most {NodeList.MostNodes}.")
@@ -111,15 +130,16 @@ internal sealed class ListedPlaces
         return [PlaceOf(self, found, _said.With([self]))];
     }
 
-    private Task<FoundNodes> LookAsync(ThisMachine machine) =>
-        (machine with { ResolveAsync = name => ResolveAsync(machine, name) }).FindAsync(_list);
-
-    // Name servers fail for a moment, and nobody has gone because of that.
-    private async Task<IPAddress[]> ResolveAsync(ThisMachine machine, string name)
+    private ThisMachine Machine()
     {
-        var resolved = await machine.ResolveAsync(name);
-        if (resolved.Length > 0) _resolved[name] = resolved;
-        return _resolved.GetValueOrDefault(name, []);
+        var machine = _machine();
+        return machine with { ResolveAsync = name => _names.ResolveAsync(name, machine.ResolveAsync) };
+    }
+
+    private async Task<string> ExplainAsync(bool isFound)
+    {
+        var silence = Unanswered is [_, ..] names ? $"The name server has not answered for {string.Join(", ", names)}. " : "";
+        return isFound ? silence.TrimEnd() : silence + await Machine().ExplainAbsenceAsync(_list);
     }
 
     private NodePlace PlaceOf(NodeAddress self, FoundNodes found, string address)
@@ -130,8 +150,10 @@ internal sealed class ListedPlaces
         string[] addresses = [.. nodes.Select(node => $"{_scheme}://{_system}@{node}")];
         // Whoever starts on the same machine answers soon, or not at all.
         var patience = nodes.All(node => TypedAddress.IsLoopback(node.Host)) ? "akka.cluster.seed-node-timeout = 2 s\n" : "";
-        return new(_system, patience + NodeConfig.OfSeveral)
+        var family = found.NeedsVersion6 ? $"{TypedAddress.Version6Key} = on\n" : "";
+        return new(_system, patience + family + NodeConfig.OfSeveral)
         {
+            NeedsVersion6 = found.NeedsVersion6,
             Address = address,
             Seeds = IsOverridden ? null : mayBeFirst ? [] : addresses,
             Nodes = IsOverridden ? null : addresses,

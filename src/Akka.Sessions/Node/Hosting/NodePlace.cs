@@ -34,6 +34,9 @@ internal sealed record NodePlace(string SystemName, string Hocon, IPEndPoint? Li
     /// <summary>The nodes of the list, this one included; null without a list.</summary>
     public IReadOnlyList<string>? Nodes { get; init; }
 
+    /// <summary>The names of the list can be reached only by IPv6.</summary>
+    public bool NeedsVersion6 { get; init; }
+
     /// <summary>A running node has to move here from the address that it has.</summary>
     public bool IsElsewhere { get; init; }
 
@@ -78,8 +81,9 @@ internal sealed record NodePlace(string SystemName, string Hocon, IPEndPoint? Li
     /// <param name="typed">The HOCON that it has set.</param>
     public static NodePlace WithoutList(SessionsOptions options, Config typed)
     {
-        string[] placed = [$"{Transport}.hostname", $"{Transport}.public-hostname", $"{Transport}.port", "akka.cluster.seed-nodes", "akka.management"];
-        return placed.Any(typed.HasPath) ? new(options.SystemName, "", new TypedAddress(typed).ListensAt) : Alone(options.SystemName);
+        string[] placed = [$"{Transport}.hostname", $"{Transport}.public-hostname", $"{Transport}.port", "akka.cluster.seed-nodes"];
+        var said = new TypedAddress(typed);
+        return placed.Any(typed.HasPath) || said.HasBootstrap ? new(options.SystemName, "", said.ListensAt) : Alone(options.SystemName);
     }
 
     /// <summary>
@@ -124,7 +128,10 @@ internal sealed record NodePlace(string SystemName, string Hocon, IPEndPoint? Li
 /// <param name="typed">The HOCON that the application has set, without any default.</param>
 internal sealed class TypedAddress(Config typed)
 {
+    public const string Version6Key = $"{Transport}.dns-use-ipv6";
+
     private const string Transport = SystemRequirements.Transport;
+    private const string Discovery = "akka.management.cluster.bootstrap.contact-point-discovery";
 
     /// <summary>The name or IP address by which the others know this node; null if HOCON does not say it.</summary>
     public string? Host => PublicHost ?? HostAt("hostname");
@@ -139,6 +146,19 @@ internal sealed class TypedAddress(Config typed)
             : null;
 
     public bool HasSeedNodes => typed.GetStringList("akka.cluster.seed-nodes", []).Any(seed => !string.IsNullOrWhiteSpace(seed));
+
+    /// <summary>
+    /// Whether Cluster Bootstrap finds the other nodes: it starts with the actor system, or it has a service to look for and starts later. Every
+    /// application with Akka.Management has its defaults, in which a name is a placeholder in angle brackets.
+    /// </summary>
+    public bool HasBootstrap =>
+        typed.GetStringList("akka.extensions", []).Any(extension => extension.Contains("ClusterBootstrapProvider", StringComparison.Ordinal))
+        || typed.GetString($"{Discovery}.service-name", "") is [not '<', ..]
+        || typed.GetString($"{Discovery}.effective-name", "") is [not '<', ..];
+
+    /// <summary>The family in which Akka.NET looks up names; null if HOCON does not say it.</summary>
+    public AddressFamily? Family => !typed.HasPath(Version6Key) ? null
+        : typed.GetBoolean(Version6Key) ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
 
     private string? PublicHost => HostAt("public-hostname");
 
@@ -163,7 +183,13 @@ internal sealed class TypedAddress(Config typed)
     /// <summary>Returns HOCON for a node that has found itself in the list.</summary>
     public string With(OwnAddress own)
     {
-        var listensAt = TextAt("hostname") is { Length: > 0 } everywhere ? everywhere : own.ListensAt;
+        var listensAt = TextAt("hostname") switch
+        {
+            "" => own.ListensAt,
+            // It means all networks, but has only those of IPv4.
+            "0.0.0.0" when own.ListensAt.Contains(':', StringComparison.Ordinal) => "::",
+            var everywhere => everywhere,
+        };
         return $$"""{{Transport}} { hostname = "{{listensAt}}", public-hostname = "{{own.Address.Host}}", port = {{own.Address.Port}}, public-port = 0 }""";
     }
 

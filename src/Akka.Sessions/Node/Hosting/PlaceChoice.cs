@@ -16,8 +16,6 @@ namespace Akka.Sessions.Hosting;
 internal sealed class PlaceChoice(
     IServiceProvider services, IOptions<SessionsOptions> options, IHostEnvironment environment, TimeProvider clock, ILoggerFactory loggers) : IDisposable
 {
-    private const string Bootstrap = "akka.management.cluster.bootstrap";
-
     // Places that applications of this process have reserved.
     private static readonly HashSet<IPEndPoint> Here = [];
 
@@ -26,7 +24,7 @@ internal sealed class PlaceChoice(
     private Socket? _reserved;
 
     /// <summary>How the program was started.</summary>
-    public ProgramStart Start { get; } = ProgramStart.Of(services.GetService<IHostLifetime>());
+    public ProgramStart Start { get; } = ProgramStart.Of(services.GetService<IHostLifetime>(), environment);
 
     /// <summary>The list of nodes; null if there is none, or if this node doesn't use it.</summary>
     public ListedPlaces? List { get; private set; }
@@ -47,7 +45,7 @@ internal sealed class PlaceChoice(
         }
 
         List = ListOf(typed, NodePlace.SystemNameOf(options.Value, environment));
-        var places = await List.WaitAsync(clock, _log, cancellationToken);
+        var places = await List.WaitAsync(_log, cancellationToken);
         _chosen = places.Count == 1 && (Start.Starter is null || places[0].ListensAt is null) ? places[0] : TakeFree(places);
         if (_chosen is not null || Start.Starter is null) return _chosen ??= places[^1];
         List = null;
@@ -70,7 +68,7 @@ internal sealed class PlaceChoice(
 
         if (string.IsNullOrWhiteSpace(options.Value.Nodes))
         {
-            if (cluster.Settings.SeedNodes.IsEmpty && cluster.State.Members.IsEmpty && !config.HasPath(Bootstrap))
+            if (cluster.Settings.SeedNodes.IsEmpty && cluster.State.Members.IsEmpty && !new TypedAddress(config).HasBootstrap)
             {
                 _log.ApplicationsSystemUnmet("It has no seed nodes, and AkkaSessions:Nodes is empty. Set one of them, unless the application "
                     + "joins the cluster in code. Without other nodes, it must join itself.");
@@ -81,10 +79,12 @@ internal sealed class PlaceChoice(
 
         var list = ListOf(config, given.Name);
         if (list.IsOverridden) return Ignore("akka.cluster.seed-nodes has the nodes that the actor system joins");
-        if (config.HasPath(Bootstrap)) return Ignore("Akka.Management finds the nodes");
+        if (new TypedAddress(config).HasBootstrap) return Ignore("Akka.Management's Cluster Bootstrap finds the nodes");
         if (Start.IsAlone(options.Value, config)) return KeptAlone(given.Name);
         if (await list.FindAgainAsync(cluster.SelfAddress) is not { IsElsewhere: false } place)
             return Ignore($"the list has no address for {cluster.SelfAddress}. With Akka.Hosting, call WithSessions(services), which gives the actor system its address");
+        if (place.NeedsVersion6 && !config.GetBoolean(TypedAddress.Version6Key) && place.Nodes!.Any(node => !IsIp(node)))
+            _log.ApplicationsSystemUnmet($"The names in AkkaSessions:Nodes have only IPv6 addresses. Set {TypedAddress.Version6Key} = on.");
         List = list;
         return place;
     }
@@ -131,56 +131,16 @@ internal sealed class PlaceChoice(
         }
     }
 
+    private static bool IsIp(string node) => IPAddress.TryParse(Address.Parse(node).Host, out _);
+
     private static NodePlace KeptAlone(string systemName) => NodePlace.Alone(systemName) with { IsKeptAlone = true };
 
     private ListedPlaces ListOf(Config typed, string systemName) =>
-        new(options.Value.Nodes!, typed, systemName, () => services.GetService<ThisMachine>() ?? ThisMachine.Current);
+        new(options.Value.Nodes!, typed, systemName, () => services.GetService<ThisMachine>() ?? ThisMachine.Current, clock);
 
     private NodePlace? Ignore(string reason)
     {
         _log.ListIgnored(reason);
         return null;
-    }
-}
-
-/// <summary>
-/// How the program was started: by its own process, or inside another one. Tools start it to read what it has configured, such as
-/// <c>dotnet build</c> for the OpenAPI document, and tests to send it requests. Neither may get into the cluster that the configuration
-/// names.
-/// </summary>
-/// <param name="Starter">The assembly that has started the program; null if that is its own process.</param>
-internal sealed record ProgramStart(string? Starter)
-{
-    // .NET's way to start the program of another assembly. Each tool has a copy of this class beside the lifetime that it gives the host.
-    private const string Resolver = "Microsoft.Extensions.Hosting.HostFactoryResolver";
-
-    // ASP.NET Core's server for tests, which WebApplicationFactory uses, is in an assembly with this name.
-    private const string TestHost = ".TestHost";
-
-    // So ends the name of the assembly with WebApplicationFactory. If a test lets that use Kestrel, the host has the lifetime of an ordinary process.
-    private const string TestFactory = ".Mvc.Testing";
-
-    /// <summary>A tool reads what the program has configured. Nobody will ever send it a request.</summary>
-    public bool IsByTool =>
-        Starter is not null && !Starter.EndsWith(TestHost, StringComparison.Ordinal) && !Starter.EndsWith(TestFactory, StringComparison.Ordinal);
-
-    /// <param name="lifetime">Decides when the host ends. An ordinary process has that of .NET, or one of its own.</param>
-    public static ProgramStart Of(IHostLifetime? lifetime)
-    {
-        if (lifetime?.GetType().Assembly is { } starter && starter.GetType(Resolver) is not null) return new(starter.GetName().Name);
-        var names = AppDomain.CurrentDomain.GetAssemblies().Select(assembly => assembly.GetName().Name);
-        return new(names.FirstOrDefault(name => name is not null && name.EndsWith(TestFactory, StringComparison.Ordinal)));
-    }
-
-    /// <summary>
-    /// Whether the node must stay alone. Those of tests may form a cluster, but only with addresses that no other machine can have.
-    /// </summary>
-    public bool IsAlone(SessionsOptions options, Config typed) => IsByTool || (Starter is not null && !HostsIn(options, typed).All(TypedAddress.IsLoopback));
-
-    private static IEnumerable<string> HostsIn(SessionsOptions options, Config typed)
-    {
-        if (!string.IsNullOrWhiteSpace(options.Nodes)) return NodeList.Read(options.Nodes).Select(node => node.Host);
-        var seeds = typed.GetStringList("akka.cluster.seed-nodes", []).Select(seed => Address.TryParse(seed, out var address) ? address.Host : null);
-        return seeds.Append(new TypedAddress(typed).Host).OfType<string>();
     }
 }

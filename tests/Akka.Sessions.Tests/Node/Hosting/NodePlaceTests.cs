@@ -81,6 +81,6 @@ public sealed class NodePlaceTests
         var machine = new ThisMachine("shop-1", new HashSet<IPAddress> { IPAddress.Parse("10.0.0.1") }, _ => Task.FromResult<IPAddress[]>([]));
         var typed = NodeConfig.Typed(options, AppContext.BaseDirectory, configuration: null, warn: null);
         var name = NodePlace.SystemNameOf(options, new HostingEnvironment { ApplicationName = "Shop", EnvironmentName = "Production" });
-        return new ListedPlaces(nodes, typed, name, () => machine);
+        return new ListedPlaces(nodes, typed, name, () => machine, new FakeTimeProvider());
     }
 }
