@@ -26,9 +26,9 @@ public interface ISessionManager
     IReplicatedSession Create(SessionId id);
 
     /// <summary>
-    /// Finds a session by its id, or tells why there is none. If this node doesn't know the id, it may ask the other nodes first, for
-    /// <c>akka.sessions.lookup.timeout</c> at most. If it has just started, it first waits until it has joined them. Finding a session
-    /// doesn't count as an access: call <see cref="IReplicatedSession.Touch"/>.
+    /// Finds a session by its id, or tells why there is none. If this node doesn't know the id, it may ask the other nodes first. It waits
+    /// for <c>akka.sessions.lookup.timeout</c> if they are unreachable, and five times as long if they are slow. If it has just started, it
+    /// first waits until it has joined them. Finding a session doesn't count as an access: call <see cref="IReplicatedSession.Touch"/>.
     /// </summary>
     /// <param name="id">The session.</param>
     /// <param name="tokens">
@@ -211,7 +211,8 @@ public interface ISessionManager
 /// <param name="Session">The session, or <see langword="null"/> if none was found.</param>
 /// <param name="EndReason">Why the session has ended, if this is known.</param>
 /// <param name="IsCertain">
-/// <see langword="false"/> if a node that may hold the session did not answer. The session may still live, so don't replace its cookie.
+/// <see langword="false"/> if a node that may hold the session did not answer, or was removed from the cluster and may come back. The
+/// session may still live, so don't replace its cookie.
 /// </param>
 public readonly record struct SessionLookup(IReplicatedSession? Session, SessionEndReason? EndReason, bool IsCertain)
 {

@@ -14,6 +14,7 @@ public sealed class CopiesSeedsTests(ITestOutputHelper output)
     public void Sessions_on_some_members_are_as_safe() => output.WriteLine(_run.Play(SeedRun.Setting("SIMULATION_COPIES", 100)));
 
     [Theory]
+    [InlineData(96)] // after lost batches, a session was taken for whole in a bucket that the member was still getting
     [InlineData(200084)] // a member that had arrived while a commit waited was not named as lacking it
     [InlineData(300470)] // a browser got no token for a commit that waited for nobody
     [InlineData(301385)] // a session was compared under its old id alone, though it had got another one meanwhile

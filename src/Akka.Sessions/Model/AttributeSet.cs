@@ -119,6 +119,11 @@ internal sealed class AttributeSet : IEquatable<AttributeSet>
         return removed;
     }
 
+    /// <summary>Returns those that were written or removed later than in <paramref name="former"/>.</summary>
+    public AttributeSet NewerThan(AttributeSet former) => Of(Enumerable.Range(0, Count)
+        .Where(i => CellAt(i).Stamp.CompareTo(former.StampOf(_names[i])) > 0)
+        .Select(i => (_names[i], CellAt(i))));
+
     public AttributeSet ForgetRemoved(Stamp upTo)
     {
         var kept = Enumerable.Range(0, Count).Where(i => !CellAt(i).IsRemoved || CellAt(i).Stamp.CompareTo(upTo) > 0).ToArray();

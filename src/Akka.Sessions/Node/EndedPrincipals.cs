@@ -35,7 +35,8 @@ internal static class EndedPrincipals
         var principal = pieces.Aggregate(SessionProperties.None, (all, piece) => SessionProperties.Merge(all, piece.State.Properties)).Principal;
         if (principal is not { Value.Length: > 0 } || pieces[0].Id.IsOfApplication) return false;
         var id = IdOf(principal.Value);
-        var found = await SessionFinder.FindAsync(node, id, tokens: null, cancellationToken);
+        // A removed node writes its notes to the cache. Otherwise no such session would come back for minutes after a crash.
+        var found = await SessionFinder.FindAsync(node, id, tokens: null, cancellationToken, enough: SearchResult.MayComeBack);
         if (found.Session is null) return found.IsCertain ? false : null;
         return node.Board.Sessions.TryGet(id, out var note) && note.State.Principal?.Stamp.CompareTo(principal.Stamp) > 0;
     }

@@ -5,6 +5,8 @@ namespace Akka.Sessions.Node;
 /// <summary>Asks the session manager of this node something, and waits for its answer.</summary>
 internal static class ManagerQuestions
 {
+    private const int Steps = 8;
+
     /// <param name="node">The node.</param>
     /// <param name="question">Makes the message that carries the answer back.</param>
     /// <param name="otherwise">The answer if the manager has stopped.</param>
@@ -19,16 +21,16 @@ internal static class ManagerQuestions
     {
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Actor.Tell(question(answer), ActorRefs.NoSender);
-        if (node.IsStopped && !answer.Task.IsCompleted) return otherwise;
-        try
+        // The manager keeps the time. This timeout is for one that never answers. It has steps, so that a pause of the process uses up
+        // only one of them.
+        for (var step = 0; step < Steps && !answer.Task.IsCompleted && !node.IsStopped; step++)
         {
-            // The manager keeps the time. This timeout is for one that has stopped, and never answers.
-            return await answer.Task.WaitAsync(patience * 2, node.Clock, cancellationToken);
+            Task answered = answer.Task.WaitAsync(patience * 2 / Steps, node.Clock, cancellationToken);
+            await answered.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!answer.Task.IsCompleted) cancellationToken.ThrowIfCancellationRequested();
         }
-        catch (TimeoutException)
-        {
-            return otherwise;
-        }
+
+        return answer.Task.IsCompleted ? await answer.Task : otherwise;
     }
 
     /// <summary>Waits until this node has everything that the tokens cover. Returns those that it takes for forged.</summary>

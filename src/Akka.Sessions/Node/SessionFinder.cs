@@ -8,17 +8,31 @@ internal static class SessionFinder
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
+    /// <param name="node">Where to look first.</param>
+    /// <param name="id">The session.</param>
+    /// <param name="tokens">Commits that the result must show.</param>
+    /// <param name="cancellationToken">Ends the search.</param>
+    /// <param name="enough">From which result of a search on the id is unknown for certain.</param>
     public static ValueTask<SessionLookup> FindAsync(
-        SessionNode node, SessionId id, IReadOnlyList<SessionToken>? tokens, CancellationToken cancellationToken)
+        SessionNode node,
+        SessionId id,
+        IReadOnlyList<SessionToken>? tokens,
+        CancellationToken cancellationToken,
+        SearchResult enough = SearchResult.Certain)
     {
         var isCurrent = tokens is null || node.Board.Applied.Covers(tokens);
         return isCurrent && (TryFind(node, id, out var found) || IsNowhere(node, id, out found))
             ? ValueTask.FromResult(found)
-            : FindElsewhereAsync(node, id, tokens, isCurrent, cancellationToken);
+            : FindElsewhereAsync(node, id, tokens, isCurrent, enough, cancellationToken);
     }
 
     private static async ValueTask<SessionLookup> FindElsewhereAsync(
-        SessionNode node, SessionId id, IReadOnlyList<SessionToken>? tokens, bool isCurrent, CancellationToken cancellationToken)
+        SessionNode node,
+        SessionId id,
+        IReadOnlyList<SessionToken>? tokens,
+        bool isCurrent,
+        SearchResult enough,
+        CancellationToken cancellationToken)
     {
         using var span = SessionActivities.Load();
         var denied = isCurrent ? [] : await node.WaitForAsync(tokens!, cancellationToken);
@@ -26,7 +40,7 @@ internal static class SessionFinder
         for (; ; await Task.Delay(Pause, node.Clock, cancellationToken))
         {
             var isJoining = IsJoining(node);
-            found = await FindAnywhereAsync(node, id, tokens is { Count: > 0 }, cancellationToken);
+            found = await FindAnywhereAsync(node, id, tokens is { Count: > 0 }, enough, cancellationToken);
             if (!isJoining || found is { IsCertain: true } or { Session: not null }) break;
         }
 
@@ -51,15 +65,15 @@ internal static class SessionFinder
     }
 
     private static async ValueTask<SessionLookup> FindAnywhereAsync(
-        SessionNode node, SessionId id, bool carriesTokens, CancellationToken cancellationToken)
+        SessionNode node, SessionId id, bool carriesTokens, SearchResult enough, CancellationToken cancellationToken)
     {
         if (await FindHereAsync(node, id, cancellationToken) is { } found) return found;
         // The cache is asked at the same time as the other members, so that nobody waits for one after the other.
         var kept = node.Keeper is { } keeper ? AskCacheAsync(node, keeper, id, cancellationToken) : null;
-        var isCertain = await SearchAsync(node, id, carriesTokens, cancellationToken);
-        return await FindHereAsync(node, id, cancellationToken, isAll: isCertain)
+        var result = await SearchAsync(node, id, carriesTokens, cancellationToken);
+        return await FindHereAsync(node, id, cancellationToken, isAll: result is not SearchResult.Unanswered)
             ?? await FindInCacheAsync(node, id, kept, cancellationToken)
-            ?? new(null, null, isCertain);
+            ?? new(null, null, IsCertain: result >= enough);
     }
 
     // When all nodes have just started, only the cache has the sessions. But it may still be starting itself, and this node may be too busy
@@ -120,12 +134,12 @@ internal static class SessionFinder
         return true;
     }
 
-    // A node that is alone has all sessions, unless a cache has more.
+    // A node that is alone has all sessions, unless a cache or a removed node has more.
     private static bool IsNowhere(SessionNode node, SessionId id, out SessionLookup found)
     {
         found = new(null, null, IsCertain: true);
         return node is { Keeper: null, IsStopped: false, Board: { IsExpecting: false, Standing: { IsReady: true, View.Members.Length: 1 } } }
-            && !node.Board.Sessions.TryGet(id, out _);
+            && !node.Board.IsAnyNodeAway && !node.Board.Sessions.TryGet(id, out _);
     }
 
     private static bool MayBeEnding(SessionNode node, SessionHandle handle, int votes = 0) =>
@@ -152,10 +166,12 @@ internal static class SessionFinder
         return await node.AskAsync<bool>(answer => new ExpiryQuestion(id, answer), false, node.Settings.ExpiryHold / 2, cancellationToken);
     }
 
-    private static async Task<bool> SearchAsync(SessionNode node, SessionId id, bool carriesTokens, CancellationToken cancellationToken)
+    private static async Task<SearchResult> SearchAsync(
+        SessionNode node, SessionId id, bool carriesTokens, CancellationToken cancellationToken)
     {
         using var span = SessionActivities.Lookup();
-        return await node.AskAsync<bool>(
-            answer => new SearchRequest(id, carriesTokens, answer), false, node.Settings.Lookup.Limits.Timeout, cancellationToken);
+        var timeout = node.Settings.Lookup.Limits.LongestWait;
+        return await node.AskAsync<SearchResult>(
+            answer => new SearchRequest(id, carriesTokens, answer), SearchResult.Unanswered, timeout, cancellationToken);
     }
 }

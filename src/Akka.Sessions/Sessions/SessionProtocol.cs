@@ -129,6 +129,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
 
             Forward(outcome.Forwards, request);
             RemoveAgain(request);
+            if (request.MayGuestsLack) PassOnToGuests(before);
             if (!ReferenceEquals(before, handle.State)) TellOfUse();
         }
         finally
@@ -151,6 +152,16 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
         if (request.Source.Number == 0) return;
         var removed = handle.State.Attributes.RemovedSince(request.Piece.State.Attributes, surroundings.Writer);
         if (removed.Count > 0) Port.Offer(new([new(handle.Id, SessionState.Of(removed))], Commit: null));
+    }
+
+    // Guests have their session from a member that has the whole bucket. If the session was not here, no guest has it from here.
+    private void PassOnToGuests(SessionState before)
+    {
+        var after = handle.State;
+        if (before.IsEmpty || after.IsEnded || !surroundings.Handles.Buckets.IsWhole(Buckets.Of(handle.Id))) return;
+        var news = after.Attributes.NewerThan(before.Attributes);
+        if (news.Count == 0 && after.Properties == before.Properties) return;
+        Port.Offer(new([new(handle.Id, SessionState.Of(news, after.Created, properties: after.Properties))], Commit: null));
     }
 
     // Whoever works with the session keeps it from expiring under its new id, too.

@@ -68,6 +68,11 @@ internal sealed record MergeRequest(SessionPiece Piece, StreamCursor Source, Cou
     /// The piece comes from an earlier life of this node, or from another id of the session, so maybe nobody else has it.
     /// </summary>
     public bool IsOnlyHere { get; init; }
+
+    /// <summary>
+    /// The piece may have been in no batch. Members that have the session as a guest only get batches, so what is new in it is published.
+    /// </summary>
+    public bool MayGuestsLack { get; init; }
 }
 
 /// <summary>

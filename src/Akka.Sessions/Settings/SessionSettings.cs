@@ -158,8 +158,11 @@ internal sealed record LookupSettings(LookupLimits Limits, TimeSpan TokenWait, T
 /// <summary>Bounds of the searches of one node.</summary>
 internal sealed record LookupLimits
 {
-    /// <summary>How long the others are asked.</summary>
+    /// <summary>How long a search waits for members that are out of reach, and until it asks the others again.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long it waits for members that count as reachable. By default, the cluster has noticed a silent one by then.</summary>
+    public TimeSpan LongestWait => Timeout * 5;
 
     /// <summary>Searches that begin in a second, on average.</summary>
     public int PerSecond { get; init; } = 500;

@@ -16,13 +16,13 @@ public sealed class FewHoldersTests
 
         await cluster.CrashAsync(2, 3);
         await Eventually.HoldsAsync("they are gone", () => cluster.Running.All(node => node.Manager.Status.Members.Count == 2));
-        // Until the others have replaced the lost copies, nobody knows for certain.
         await Eventually.HoldsAsync("all copies are there", () => cluster.Running.All(node => node.Manager.Statistics.IsTransferred));
 
         foreach (var id in ids)
         {
             var found = await cluster[0].Manager.FindAsync(id);
-            if (lost.Contains(id)) Assert.Equal(new SessionLookup(null, null, IsCertain: true), found);
+            // The others can't tell a crash from a cut, after which the nodes would come back.
+            if (lost.Contains(id)) Assert.Equal(new SessionLookup(null, null, IsCertain: false), found);
             else Assert.NotNull(found.Session);
         }
     }
@@ -72,9 +72,8 @@ public sealed class FewHoldersTests
         var there = OnlyOn(cluster, await CreateAsync(cluster), 0, 1);
         cluster.Network.Partition([0, 1], [2, 3, 4]);
 
-        await Eventually.HoldsAsync(
-            "unknown for certain",
-            async () => await cluster[2].Manager.FindAsync(there[0]) == new SessionLookup(null, null, IsCertain: true));
+        await Eventually.HoldsAsync("they are removed", () => cluster[2].Manager.Status.Members.Count == 3);
+        Assert.Equal(new SessionLookup(null, null, IsCertain: false), await cluster[2].Manager.FindAsync(there[0]));
         await cluster.HealAsync();
 
         foreach (var id in there) await cluster[2].SeesAsync(id, "cart", "0");

@@ -73,8 +73,7 @@ internal sealed class RunningJudge(SimulatedWorld world)
     /// <param name="since">When the member began to look for it.</param>
     public void FindsWhatIsThere(SimulatedMember member, SessionId id, TimeSpan since)
     {
-        // The time of a member that stood still meanwhile was over before it got an answer.
-        if (!world.IsNeverQuiet || member.AwakeSince > since) return;
+        if (!world.IsNeverQuiet) return;
         var early = since - Acquaintance;
         var isKnown = world.History.Commits.Exists(
             commit => commit.At < early && commit.IsAcknowledged && commit.Holders.Count > 1 && commit.Pending.Session == id);

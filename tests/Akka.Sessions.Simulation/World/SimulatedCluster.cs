@@ -17,6 +17,12 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
     // Removed though they live, and out of reach: they have not heard of it.
     private readonly HashSet<MemberId> _unaware = [];
 
+    /// <summary>
+    /// How long a member joins at least. Akka's cluster lets it come up only when all members have heard of it, which takes 300 ms here.
+    /// Without this time, some hear of it only when it is up.
+    /// </summary>
+    public TimeSpan Convergence { get; set; }
+
     public IEnumerable<MemberId> Members => _members.Keys;
 
     public SimulatedMember? Find(MemberId member) => _lives.TryGetValue(member, out var life) && life.IsAlive ? life : null;
@@ -26,7 +32,7 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
         _lives[life.Id] = life;
         WhenWhole(() =>
         {
-            if (!life.IsAlive) return;
+            if (!life.IsAlive || _unaware.Contains(life.Id)) return;
             // A former life at this address goes first.
             if (_members.Keys.Any(member => member.Address == life.Id.Address))
             {
@@ -36,7 +42,7 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
 
             _members[life.Id] = MemberStanding.Joining;
             Announce();
-            world.Time.After(world.Soon(800), () => WhenWhole(() => Promote(life)));
+            world.Time.After(Convergence + world.Soon(800), () => WhenWhole(() => Promote(life)));
         });
     }
 
@@ -78,7 +84,10 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
     }
 
     /// <summary>One stands still: after a while the others miss it, and when it goes on it misses them, until they have answered.</summary>
-    public void OnStandstill(SimulatedMember life, TimeSpan time)
+    /// <param name="life">The member.</param>
+    /// <param name="time">How long it stands still.</param>
+    /// <param name="heartbeatsAfter">When they answer; within a moment unless told.</param>
+    public void OnStandstill(SimulatedMember life, TimeSpan time, TimeSpan? heartbeatsAfter = null)
     {
         if (time > Noticed)
         {
@@ -94,7 +103,7 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
             _suspects.RemoveWhere(entry => entry.Suspect == life.Id);
             var view = ViewOf(life);
             life.Deliver(view with { Members = [.. view.Members.Select(member => member with { IsReachable = member.Id == life.Id })] });
-            world.Time.After(world.Soon(200), Announce);
+            world.Time.After(heartbeatsAfter ?? world.Soon(200), Announce);
         });
     }
 

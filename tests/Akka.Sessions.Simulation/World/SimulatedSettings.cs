@@ -25,7 +25,8 @@ internal static class SimulatedSettings
     /// <summary>Each session is on so many members.</summary>
     public static SessionSettings WithCopies(int copies) => Read($"akka.sessions.copies = {copies}");
 
-    private static SessionSettings Read(string more)
+    /// <summary>The default settings with some keys changed.</summary>
+    public static SessionSettings Read(string more)
     {
         var options = new SessionsOptions { Hocon = Hocon + more };
         return SessionSettingsReader.Read(NodeConfig.Read(options, AppContext.BaseDirectory), options);

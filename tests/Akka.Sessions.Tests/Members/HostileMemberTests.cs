@@ -100,7 +100,7 @@ public sealed class HostileMemberTests
     [InlineData(new byte[] { 0x98, 0x06, 0x01 })]
     public void A_reply_that_holds_no_session_leaves_nobody_waiting(byte[] payload)
     {
-        var answer = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var answer = new TaskCompletionSource<SearchResult>(TaskCreationOptions.RunContinuationsAsynchronously);
         _a.Tell(new SearchRequest(Pieces.Id(1), CarriesTokens: true, answer));
         _a.Tell(new LookupReply(Pieces.Id(1), B, IsComplete: true, payload), B);
 

@@ -93,11 +93,11 @@ public sealed class SessionsHereTests
         Assert.True(await IsCertain(a));
     }
 
-    private static Task<bool> IsCertain(ManagerInMemory manager)
+    private static async Task<bool> IsCertain(ManagerInMemory manager)
     {
-        var answer = new TaskCompletionSource<bool>();
+        var answer = new TaskCompletionSource<SearchResult>();
         manager.Tell(new SearchRequest(SessionId.New(), CarriesTokens: false, answer));
-        return answer.Task;
+        return await answer.Task is SearchResult.Certain;
     }
 
     private static CommitRequest Creation(params string[] names) =>

@@ -101,7 +101,7 @@ internal sealed class Comparisons : GroupPart
     public void OnContent(DigestContent content)
     {
         var (answer, news) = _answers.Answer(content, PieceCodec.Read(content.Payload, PieceCodec.NoAuthor));
-        foreach (var piece in news) _held.Merge(new MergeRequest(piece, default, null));
+        Merge(news, countdown: null);
         PassOnEnds(news);
         Send(content.Member, answer);
     }
@@ -137,7 +137,7 @@ internal sealed class Comparisons : GroupPart
                 break;
             case DigestStep.Merge merge:
                 var countdown = new Countdown(merge.News.Count, () => Port.ToSelf(new DigestsMerged(merge.Answer)));
-                foreach (var piece in merge.News) _held.Merge(new MergeRequest(piece, default, countdown));
+                Merge(merge.News, countdown);
                 if (!merge.IsJoining) PassOnEnds(merge.News);
                 break;
             case DigestStep.Done done:
@@ -146,6 +146,11 @@ internal sealed class Comparisons : GroupPart
                 _done(done);
                 break;
         }
+    }
+
+    private void Merge(IEnumerable<SessionPiece> news, Countdown? countdown)
+    {
+        foreach (var piece in news) _held.Merge(new MergeRequest(piece, default, countdown) { MayGuestsLack = !Placement.IsEverywhere });
     }
 
     // The member that ended a session may have gone before its batch reached anyone. Then the end came here by comparison and is in no

@@ -33,13 +33,17 @@ internal sealed class ContactWatch(TimeSpan limit, TimeSpan tick, params IEnumer
     /// <summary>Whether a member was parted from this one within that time, and may live on.</summary>
     public bool HasPartedWithin(TimeSpan time, Moment now) => _partings.Values.Any(parting => now.Since(parting) < time);
 
+    /// <summary>Returns the addresses of the other nodes whose members have gone without leaving.</summary>
+    public static IEnumerable<string> PartedBetween(View before, View view) => before.Others
+        .Where(member => !view.Contains(member.Id) && member is not { Standing: MemberStanding.Leaving, IsReachable: true })
+        .Select(member => member.Id.Address)
+        .Where(address => address != view.Self.Address);
+
     public void OnView(View view)
     {
-        foreach (var member in _view?.Others ?? [])
+        foreach (var address in PartedBetween(_view ?? view, view))
         {
-            var hasLeft = member is { Standing: MemberStanding.Leaving, IsReachable: true };
-            if (!hasLeft && !view.Contains(member.Id) && Last is { } last && !_partings.ContainsKey(member.Id.Address))
-                _partings = _partings.Add(member.Id.Address, last.At);
+            if (Last is { } last && !_partings.ContainsKey(address)) _partings = _partings.Add(address, last.At);
         }
 
         // The nodes at these addresses are in this cluster again.

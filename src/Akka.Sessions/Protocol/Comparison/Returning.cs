@@ -2,10 +2,12 @@ namespace Akka.Sessions.Comparison;
 
 /// <summary>
 /// Lets a node that was removed, and has come back in the same process, keep its sessions. When all sessions of the others have arrived,
-/// and before this node is ready, it merges those of its earlier lives. The others get what they lack by comparing.
+/// and before this node is ready, it merges those of its earlier lives. The others get what they lack by comparing. Guests are not
+/// compared, so they get it in batches.
 /// </summary>
 internal sealed class Returning(
-    GroupSurroundings group, HeldSessions held, Equality equality, MemberStreams streams, Completeness completeness) : GroupPart(group)
+    GroupSurroundings group, HeldSessions held, Equality equality, MemberStreams streams, Completeness completeness, Publisher publisher)
+    : GroupPart(group)
 {
     private const int BroughtAtOnce = 1000;
 
@@ -44,6 +46,8 @@ internal sealed class Returning(
     public void OnMerged(BroughtMerged merged)
     {
         _broughtCount += merged.Count;
+        // The other holders may have come back with the same ends. Then no comparison passes them on.
+        foreach (var end in merged.Ends) publisher.Offer([end]);
         MergeNext();
     }
 
@@ -63,9 +67,11 @@ internal sealed class Returning(
         completeness.MustTellOthers = !View.Others.All(member => equality.IsEqual(member.Id, since) || Holders.IsSilent(member.Id));
     }
 
-    // For so long, an end that this member has not heard of is certainly remembered. The other half of the retention covers the time until
-    // the failure detector noticed, a member that stood still, and messages on their way.
-    private static TimeSpan SurelyRemembered(SessionSettings settings) => settings.TombstoneRetention / 2;
+    /// <summary>
+    /// For so long, an end that a member has not heard of is certainly remembered, so it may bring its sessions. The other half of the
+    /// retention covers the time until the failure detector noticed, a member that stood still, and messages on their way.
+    /// </summary>
+    public static TimeSpan SurelyRemembered(SessionSettings settings) => settings.TombstoneRetention / 2;
 
     private IEnumerable<SessionHandle> ToBring(IReadOnlyList<FormerLife> lives, Moment moment)
     {
@@ -93,11 +99,17 @@ internal sealed class Returning(
             return;
         }
 
-        var countdown = new Countdown(pieces.Count, () => Port.ToSelf(new BroughtMerged(pieces.Count)));
+        var hasGuests = !Placement.IsEverywhere;
+        var ends = hasGuests ? pieces.FindAll(EndsWhatLivesHere) : [];
+        var countdown = new Countdown(pieces.Count, () => Port.ToSelf(new BroughtMerged(pieces.Count, ends)));
         // Where others hold the sessions, these have to get them.
         foreach (var piece in pieces) Sessions.Buckets.Leave(Buckets.Of(piece.Id));
-        foreach (var piece in pieces) held.Merge(new MergeRequest(piece, default, countdown) { IsOnlyHere = true });
+        foreach (var piece in pieces)
+            held.Merge(new MergeRequest(piece, default, countdown) { IsOnlyHere = true, MayGuestsLack = hasGuests });
     }
+
+    private bool EndsWhatLivesHere(SessionPiece piece) =>
+        piece.State.IsEnded && Sessions.TryGet(piece.Id, out var here) && SessionHandle.IsLive(here.State);
 
     private void CompareWithOthers()
     {
@@ -116,4 +128,6 @@ internal sealed class Returning(
 }
 
 /// <summary>To the manager: some sessions of earlier lives are merged.</summary>
-internal sealed record BroughtMerged(int Count);
+/// <param name="Count">How many.</param>
+/// <param name="Ends">Those that have ended a session which guests may still show.</param>
+internal sealed record BroughtMerged(int Count, IReadOnlyList<SessionPiece> Ends);

@@ -22,15 +22,29 @@ internal sealed record LookupReply(SessionId Id, MemberId Member, bool IsComplet
 {
     /// <summary>Whether the sender knows the id, live or ended.</summary>
     public bool IsKnown => !Payload.IsEmpty;
+
+    /// <summary>The sender knows of a removed node that may come back with sessions. Earlier releases don't say this.</summary>
+    public bool IsAnyNodeAway { get; init; }
 }
 
-/// <summary>
-/// To the manager: the id is not here, so ask the others. The answer is whether that is certain. A session that was found is here by then.
-/// </summary>
+/// <summary>How a search has ended, from the least certain result to the most certain one.</summary>
+internal enum SearchResult
+{
+    /// <summary>A member that may have the session has not answered, or does not have all sessions yet.</summary>
+    Unanswered,
+
+    /// <summary>No member has more of the session than is here, but a removed node may come back with it.</summary>
+    MayComeBack,
+
+    /// <summary>The session is here now, or it is nowhere.</summary>
+    Certain,
+}
+
+/// <summary>To the manager: the id is not here, so ask the others. A session that was found is here when the answer comes.</summary>
 /// <param name="Id">The id to look for.</param>
 /// <param name="CarriesTokens">The client has seen commits that may not be here yet.</param>
 /// <param name="Answer">Gets the result.</param>
-internal sealed record SearchRequest(SessionId Id, bool CarriesTokens, TaskCompletionSource<bool> Answer);
+internal sealed record SearchRequest(SessionId Id, bool CarriesTokens, TaskCompletionSource<SearchResult> Answer);
 
 /// <summary>
 /// To the manager: a client has seen these commits. Answer when they are here, or when waiting for them is over. The answer is the tokens

@@ -2,9 +2,9 @@ namespace Akka.Sessions.Lookup;
 
 /// <summary>
 /// Searches for ids that are not here, one at a time for each id. The first member that knows the id decides. "Not found" is the result
-/// when nobody is left who could know it, or when the time is over. If it is certain, it is remembered for a short while. Somebody may
-/// guess ids, so only a limited number of searches begins each second. Above that nobody is asked, and "not found" is certain only if this
-/// member has everything.
+/// when nobody is left who could know it, or when the time is over. A member that can be reached is asked again, and gets more time than
+/// one that can't. If "not found" is certain, it is remembered for a short while. Somebody may guess ids, so only a limited number of
+/// searches begins each second. Above that nobody is asked, and "not found" is certain only if this member has everything.
 /// </summary>
 /// <param name="limits">The limits.</param>
 /// <param name="candidatesFor">Returns the members that may have a session now.</param>
@@ -23,6 +23,9 @@ internal sealed class LookupTracker(
     // Searches for which everybody was asked.
     private int _asking;
 
+    // Until then other members may only seem out of reach, because this one has missed their heartbeats while it stood still.
+    private DateTimeOffset _wakingUntil;
+
     public int Count => _open.Count;
 
     /// <summary>The number of ids that were not looked for because there were too many.</summary>
@@ -35,21 +38,21 @@ internal sealed class LookupTracker(
     /// <param name="hasEverything">This member has all that anyone is known to have, and the request names no commit that its client has
     /// seen. So every session that exists is here.</param>
     /// <param name="now">The current time.</param>
-    /// <returns><see langword="null"/> if others are asked. Otherwise the id is not found, and this is whether that is certain: there is
-    /// no other member, the id was asked for a moment ago, or there are too many searches.</returns>
-    public bool? Begin(SessionId id, TaskCompletionSource<bool> waiter, bool hasEverything, DateTimeOffset now)
+    /// <returns><see langword="null"/> if others are asked. Otherwise the id is not found, because there is no other member, the id was
+    /// asked for a moment ago, or there are too many searches.</returns>
+    public SearchResult? Begin(SessionId id, TaskCompletionSource<SearchResult> waiter, bool hasEverything, DateTimeOffset now)
     {
         if (!_open.TryGetValue(id, out var search))
         {
-            if (_unknown.Contains(id, now)) return true;
+            if (_unknown.Contains(id, now)) return SearchResult.Certain;
             var candidates = candidatesFor(id);
-            if (candidates is { Reachable: [], OutOfReach: [] }) return candidates.IsAll;
-            search = new(id, candidates, now + limits.Timeout);
-            if (!TryAsk(search, now)) return candidates is { IsAll: true, OutOfReach: [] } && hasEverything;
+            if (candidates is { Reachable: [], OutOfReach: [] }) return candidates.NotFound(isAnswered: true);
+            search = new(id, candidates, now);
+            if (!TryAsk(search, now)) return candidates.NotFound(candidates.OutOfReach is [] && hasEverything);
             _open[id] = search;
         }
 
-        if (search.Waiters.Count >= limits.Waiters) return false;
+        if (search.Waiters.Count >= limits.Waiters) return SearchResult.Unanswered;
         search.Waiters.Add(waiter);
         return null;
     }
@@ -61,7 +64,7 @@ internal sealed class LookupTracker(
         // One that is still getting its sessions may know only a part of it.
         if (reply is { IsKnown: true, IsComplete: true } || !TryAskOthers(search, now)) return Close(search);
         if (!search.IsOver) return null;
-        if (search is { IsCertain: true, Found.Count: 0 }) _unknown.Add(reply.Id, now);
+        if (search is { NotFound: SearchResult.Certain, Found.Count: 0 }) _unknown.Add(reply.Id, now);
         return Close(search);
     }
 
@@ -93,8 +96,29 @@ internal sealed class LookupTracker(
         return CloseWhere(search => search.IsOver);
     }
 
-    public IReadOnlyList<Search> OnTime(DateTimeOffset now) =>
-        CloseWhere(search => search.Deadline <= now || (search.AskAt <= now && !TryAskOthers(search, now)));
+    /// <summary>Called when this member stood still. It heard no answer meanwhile, so the time of all searches begins anew.</summary>
+    public void OnStandstill(DateTimeOffset now)
+    {
+        _wakingUntil = now + limits.LongestWait;
+        foreach (var search in _open.Values) search.Since = search.RepeatedAt = now;
+    }
+
+    public IReadOnlyList<Search> OnTime(DateTimeOffset now)
+    {
+        var over = CloseWhere(search => IsLate(search, now) || (search.AskAt <= now && !TryAskOthers(search, now)));
+        foreach (var search in _open.Values.Where(search => now - search.RepeatedAt >= limits.Timeout)) Repeat(search, now);
+        return over;
+    }
+
+    private bool IsLate(Search search, DateTimeOffset now) =>
+        now - search.Since >= (search.Unanswered.Count > 0 || now < _wakingUntil ? limits.LongestWait : limits.Timeout);
+
+    // The question or the answer may have been lost with a connection.
+    private void Repeat(Search search, DateTimeOffset now)
+    {
+        search.RepeatedAt = now;
+        foreach (var member in search.Unanswered.Except(search.ToAsk)) tell(member, search.Id);
+    }
 
     // If there are too many searches, the others are not asked. Then the answer of the first member decides, however slow that is. Returns
     // false if it has answered already.

@@ -3,8 +3,12 @@ namespace Akka.Sessions.Lookup;
 /// <summary>Requests that wait for other members: for a session that is not here, or for a write that their client has seen.</summary>
 internal sealed class Lookups : GroupPart
 {
+    // If so many ticks in a row are missing, this member stood still.
+    private const int MissedTicks = 3;
+
     private readonly LookupTracker _searches;
     private readonly TokenWaits _tokenWaits;
+    private readonly AwayNodes _away;
 
     private readonly HeldSessions _held;
     private readonly MemberStreams _streams;
@@ -12,6 +16,7 @@ internal sealed class Lookups : GroupPart
     private readonly Publisher _publisher;
     private readonly Trust _trust;
     private Placement _former = Placement.Everywhere;
+    private DateTimeOffset? _lastTick;
 
     public Lookups(
         GroupSurroundings group, HeldSessions held, MemberStreams streams, Completeness completeness, Publisher publisher, Trust trust)
@@ -20,6 +25,7 @@ internal sealed class Lookups : GroupPart
         (_held, _streams, _completeness, _publisher, _trust) = (held, streams, completeness, publisher, trust);
         _searches = new(Settings.Lookup.Limits, CandidatesFor, Ask);
         _tokenWaits = new(group, streams);
+        _away = new(Returning.SurelyRemembered(Settings), Board.Former.Select(life => life.Contact).OfType<LastContact>(), Moment);
     }
 
     /// <summary>The number of searches for which nobody was asked, because there were too many.</summary>
@@ -29,8 +35,8 @@ internal sealed class Lookups : GroupPart
     {
         _held.MarkAwaited(request.Id);
         var hasEverything = !request.CarriesTokens && _streams.HasEverything && Sessions.Buckets.IsWhole(Buckets.Of(request.Id));
-        if (_searches.Begin(request.Id, request.Answer, hasEverything, Now) is { } isCertain)
-            request.Answer.TrySetResult(isCertain && _completeness.HasAllThereIs);
+        if (_searches.Begin(request.Id, request.Answer, hasEverything, Now) is { } result)
+            request.Answer.TrySetResult(_completeness.HasAllThereIs ? result : SearchResult.Unanswered);
     }
 
     /// <summary>Members that have not met exchange nothing but greetings, so a node that has just started can only ask now.</summary>
@@ -60,8 +66,10 @@ internal sealed class Lookups : GroupPart
         return _searches.IsOpen(id);
     }
 
-    public void OnView()
+    public void OnView(View before)
     {
+        _away.OnView(before, View, Moment);
+        Board.IsAnyNodeAway = _away.IsAny;
         foreach (var search in _searches.OnView(Now)) Conclude(search);
     }
 
@@ -74,7 +82,7 @@ internal sealed class Lookups : GroupPart
         var isComplete = _completeness.HasAllThereIs && !isPart && (Sessions.Buckets.IsWhole(bucket) || !Sessions.Buckets.IsOurs(bucket));
         // It may have waited in vain for what the other member has seen.
         isComplete = isComplete && !_held.IsTooBig(request.Id) && request.Seen.All(_tokenWaits.IsHere);
-        Send(member, new LookupReply(request.Id, Self, isComplete, whole));
+        Send(member, new LookupReply(request.Id, Self, isComplete, whole) { IsAnyNodeAway = _away.IsAny });
     }
 
     public void OnReply(LookupReply reply)
@@ -102,8 +110,24 @@ internal sealed class Lookups : GroupPart
     /// <summary>The number of searches, and of requests that wait for a write.</summary>
     public int Waiting => _searches.Count + _tokenWaits.Count;
 
+    /// <summary>To be called every <c>announce-interval</c>.</summary>
+    public void OnTick()
+    {
+        if (Now - _lastTick > Settings.Replication.AnnounceInterval * MissedTicks)
+        {
+            _searches.OnStandstill(Now);
+            _tokenWaits.OnStandstill();
+        }
+
+        _lastTick = Now;
+        _away.OnTime(Moment);
+        Board.IsAnyNodeAway = _away.IsAny;
+    }
+
+    /// <summary>To be called soon while anything is <see cref="Waiting"/>.</summary>
     public void OnTime()
     {
+        OnTick();
         foreach (var search in _searches.OnTime(Now)) Conclude(search);
         _tokenWaits.OnTime();
     }
@@ -121,6 +145,7 @@ internal sealed class Lookups : GroupPart
         {
             Holders = Sessions.Buckets.IsWhole(bucket) ? [] : [.. placement.HoldersOf(bucket).Where(Holders.IsMet)],
             Copies = placement.Copies,
+            IsAnyNodeAway = _away.IsAny,
         };
     }
 
@@ -138,17 +163,17 @@ internal sealed class Lookups : GroupPart
     {
         if (search.Found.Count == 0)
         {
-            search.Answer(search.IsCertain);
+            search.Answer(search.NotFound);
             return;
         }
 
         var pieces = search.Found.SelectMany(reply => PiecesOf(reply).Select(piece => (piece, reply.IsComplete && !search.IsStale))).ToArray();
-        if (pieces.Length == 0) search.Answer(isCertain: false);
+        if (pieces.Length == 0) search.Answer(SearchResult.Unanswered);
         var countdown = new Countdown(pieces.Length, () =>
         {
             // Whoever asked is about to use it, even if only a part was found.
             foreach (var (piece, _) in pieces) _held.MarkAwaited(piece.Id);
-            search.Answer(isCertain: true);
+            search.Answer(SearchResult.Certain);
         });
         foreach (var (piece, isWhole) in pieces) _held.Merge(new MergeRequest(piece, default, countdown) { IsWhole = isWhole });
     }

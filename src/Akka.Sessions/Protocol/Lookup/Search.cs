@@ -11,22 +11,35 @@ internal sealed record Candidates(IReadOnlyList<MemberId> Reachable, IReadOnlyLi
 
     /// <summary>On how many members the session should be.</summary>
     public int Copies { get; init; } = SessionSettings.AllCopies;
+
+    /// <summary>A removed node may come back with the session.</summary>
+    public bool IsAnyNodeAway { get; init; }
+
+    /// <summary>Returns what it means that the session was not found.</summary>
+    /// <param name="isAnswered">Every member that may have the session has said that it does not.</param>
+    public SearchResult NotFound(bool isAnswered) =>
+        !(isAnswered && IsAll) ? SearchResult.Unanswered : IsAnyNodeAway ? SearchResult.MayComeBack : SearchResult.Certain;
 }
 
 /// <summary>An id that is looked for on other members.</summary>
-internal sealed class Search(SessionId id, Candidates candidates, DateTimeOffset deadline)
+internal sealed class Search(SessionId id, Candidates candidates, DateTimeOffset began)
 {
     private readonly HashSet<MemberId> _outOfReach = [.. candidates.OutOfReach];
     private IReadOnlyList<MemberId> _holders = candidates.Holders;
     private bool _isAnswered;
-    private bool _mayBeCertain = candidates.IsAll;
+    private bool _mayBeCertain = true;
+    private bool _isAnyNodeAway = candidates.IsAnyNodeAway;
 
     public SessionId Id => id;
 
-    public DateTimeOffset Deadline => deadline;
+    /// <summary>When the time of the search began to count.</summary>
+    public DateTimeOffset Since { get; set; } = began;
 
-    /// <summary>The requests to answer. If nothing was found, they are told whether that is certain.</summary>
-    public List<TaskCompletionSource<bool>> Waiters { get; } = [];
+    /// <summary>When the question was last repeated, or else asked first.</summary>
+    public DateTimeOffset RepeatedAt { get; set; } = began;
+
+    /// <summary>The requests to answer.</summary>
+    public List<TaskCompletionSource<SearchResult>> Waiters { get; } = [];
 
     /// <summary>Members that can be reached and have not answered.</summary>
     public HashSet<MemberId> Unanswered { get; } = [.. candidates.Reachable];
@@ -43,8 +56,9 @@ internal sealed class Search(SessionId id, Candidates candidates, DateTimeOffset
     /// <summary>The replies that knew the id. Merge their payloads before anyone is answered.</summary>
     public List<LookupReply> Found { get; } = [];
 
-    /// <summary>Whether "not found" is certain: every member that may have the session has answered.</summary>
-    public bool IsCertain => _mayBeCertain && Unanswered.Count + _outOfReach.Count == 0;
+    /// <summary>The result if nothing was found.</summary>
+    public SearchResult NotFound =>
+        (candidates with { IsAnyNodeAway = _isAnyNodeAway }).NotFound(_mayBeCertain && Unanswered.Count + _outOfReach.Count == 0);
 
     /// <summary>
     /// Nobody else can say whether the session exists. While all members that should have it may be out of reach, the search goes on: they
@@ -63,13 +77,14 @@ internal sealed class Search(SessionId id, Candidates candidates, DateTimeOffset
         ToAsk.Remove(reply.Member);
         _isAnswered = true;
         _mayBeCertain &= reply.IsComplete;
+        _isAnyNodeAway |= reply.IsAnyNodeAway;
         if (reply.IsKnown) Found.Add(reply);
         return true;
     }
 
-    public void Answer(bool isCertain)
+    public void Answer(SearchResult result)
     {
-        foreach (var waiter in Waiters) waiter.TrySetResult(isCertain);
+        foreach (var waiter in Waiters) waiter.TrySetResult(result);
     }
 
     /// <summary>Returns the member to ask before all others, once; <see langword="null"/> if there is none.</summary>

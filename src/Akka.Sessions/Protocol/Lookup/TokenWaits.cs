@@ -27,7 +27,7 @@ internal sealed class TokenWaits(GroupSurroundings group, MemberStreams streams)
 
     public void Begin(TokenRequest request)
     {
-        var wait = new Wait(request.Answer, Now, request.AtMost ?? Settings.Lookup.TokenTimeout);
+        var wait = new Wait(request.Answer, request.AtMost ?? Settings.Lookup.TokenTimeout) { Since = Now };
         foreach (var token in request.Tokens)
         {
             var stream = StreamOf(token);
@@ -58,6 +58,12 @@ internal sealed class TokenWaits(GroupSurroundings group, MemberStreams streams)
         foreach (var wait in _waiting.Where(wait => wait.Asked.Contains(stream)))
             GiveUp(wait, token => StreamOf(token) == stream && token.Number > last && token.Number <= askedTo);
         Release(wait => wait.Ahead.Count == 0);
+    }
+
+    /// <summary>Called when this member stood still. It could not receive any batch meanwhile, so all waits begin anew.</summary>
+    public void OnStandstill()
+    {
+        foreach (var wait in _waiting) wait.Since = Now;
     }
 
     public void OnTime()
@@ -128,8 +134,10 @@ internal sealed class TokenWaits(GroupSurroundings group, MemberStreams streams)
         }
     }
 
-    private sealed record Wait(TaskCompletionSource<IReadOnlyList<SessionToken>> Answer, DateTimeOffset Since, TimeSpan AtMost)
+    private sealed record Wait(TaskCompletionSource<IReadOnlyList<SessionToken>> Answer, TimeSpan AtMost)
     {
+        public DateTimeOffset Since { get; set; }
+
         public List<SessionToken> Ahead { get; } = [];
 
         public List<SessionToken> Denied { get; } = [];

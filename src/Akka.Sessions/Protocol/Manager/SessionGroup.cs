@@ -43,7 +43,7 @@ internal sealed class SessionGroup
         var equality = new Equality();
         _lost = new(group, Streams, _batches, equality, () => _publisher.Counted, lost: () => _lookups!.OnBatchesLost());
         _comparisons = new(group, _held, _completeness, _publisher, Streams, equality, OnCompared);
-        _returning = new(group, _held, equality, Streams, _completeness);
+        _returning = new(group, _held, equality, Streams, _completeness, _publisher);
         _joining = new(group, _comparisons, Streams, _completeness, OnTransferred);
         _handingOver = new(group, _comparisons, _held);
         _lookups = new(group, _held, Streams, _completeness, _publisher, trust);
@@ -167,7 +167,7 @@ internal sealed class SessionGroup
         _reports.Announce();
         _comparisons.OnView();
         _joining.OnView();
-        _lookups.OnView();
+        _lookups.OnView(before);
         _expiry.OnView();
         _leases.OnView();
         _shelves.OnView();
@@ -210,6 +210,7 @@ internal sealed class SessionGroup
         _handingOver.OnTime();
         _publisher.AnswerHandOvers();
         _leases.OnTime();
+        _lookups.OnTick();
         _returning.NoteContact();
     }
 

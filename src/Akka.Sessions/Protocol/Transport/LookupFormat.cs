@@ -26,12 +26,16 @@ internal static class LookupFormat
         Id = reply.Id.Value,
         Member = CommonFormat.Member(reply.Member),
         IsComplete = reply.IsComplete,
+        IsAnyNodeAway = reply.IsAnyNodeAway,
         Payload = CommonFormat.Bytes(reply.Payload),
     };
 
     public static LookupReply ReadLookupReply(ReadOnlySpan<byte> bytes)
     {
         var reply = Parsing.Read(Wire.Format.LookupReply.Parser, bytes, "lookup reply");
-        return new(SessionIdFormat.Read(reply.Id), CommonFormat.Member(reply.Member), reply.IsComplete, reply.Payload.Memory);
+        return new(SessionIdFormat.Read(reply.Id), CommonFormat.Member(reply.Member), reply.IsComplete, reply.Payload.Memory)
+        {
+            IsAnyNodeAway = reply.IsAnyNodeAway,
+        };
     }
 }

@@ -9,6 +9,7 @@ internal sealed class ManagerBoard(MemberId self)
     private IReadOnlyList<PeerFigures> _peers = [];
     private IReadOnlyList<FormerLife> _former = [];
     private LastContact? _contact;
+    private bool _isAnyNodeAway;
     private int _counted;
     private bool _isDrained;
     private string? _awaited;
@@ -51,6 +52,13 @@ internal sealed class ManagerBoard(MemberId self)
     {
         get => Volatile.Read(ref _contact);
         set => Volatile.Write(ref _contact, value);
+    }
+
+    /// <summary>A removed node may come back with sessions. This is set before the view without that node is published.</summary>
+    public bool IsAnyNodeAway
+    {
+        get => Volatile.Read(ref _isAnyNodeAway);
+        set => Volatile.Write(ref _isAnyNodeAway, value);
     }
 
     /// <summary>The number of other members that commits count. One that becomes ready is counted a moment later.</summary>

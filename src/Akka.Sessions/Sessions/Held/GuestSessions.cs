@@ -45,10 +45,18 @@ internal sealed class GuestSessions(SessionSurroundings sessions, SessionActors 
         }
     }
 
-    /// <summary>Something of them may be missing here. So the next reader asks a holder.</summary>
+    /// <summary>
+    /// Something of them may be missing here. So the next reader asks a holder. The same goes for the sessions of buckets that this member
+    /// is still getting, because they were not compared either.
+    /// </summary>
     public void MarkStale()
     {
         foreach (var (guest, _) in _looks.UnorderedItems) guest.Session.IsPartial = true;
+        var (handles, buckets) = (sessions.Handles, sessions.Handles.Buckets);
+        foreach (var id in buckets.Ours.Where(bucket => !buckets.IsWhole(bucket)).SelectMany(handles.Digests.IdsIn))
+        {
+            if (handles.TryGet(id, out var session)) session.IsPartial = true;
+        }
     }
 
     private TimeSpan PassivateAfter => sessions.Settings.PassivateAfter;

@@ -1,4 +1,5 @@
 using Akka.Sessions.Tests.Generators;
+using static Akka.Sessions.Lookup.SearchResult;
 using static Akka.Sessions.Tests.Generators.SomeMembers;
 
 namespace Akka.Sessions.Tests.Lookup;
@@ -18,10 +19,10 @@ public sealed class LookupTrackerTests
     [Fact]
     public void One_search_per_id_however_many_wait()
     {
-        var (first, second) = (new TaskCompletionSource<bool>(), new TaskCompletionSource<bool>());
+        var (first, second) = (new TaskCompletionSource<SearchResult>(), new TaskCompletionSource<SearchResult>());
         Assert.Null(Begin(Id, View(B, C), waiter: first));
         Assert.Null(Begin(Id, View(B, C), waiter: second));
-        Assert.False(Begin(Id, View(B, C), hasEverything: true));
+        Assert.Equal(Unanswered, Begin(Id, View(B, C), hasEverything: true));
         Assert.Equal([B, C], _asked);
 
         var search = _lookups.OnReply(new(Id, C, true, new byte[] { 1 }), Now);
@@ -35,26 +36,26 @@ public sealed class LookupTrackerTests
     public void Not_found_is_said_when_all_have_answered_and_is_certain_when_all_are_complete()
     {
         Begin(Id, View(B));
-        Assert.True(_lookups.OnReply(new(Id, B, IsComplete: false, default), Now) is { Found.Count: 0, IsCertain: false });
+        Assert.True(_lookups.OnReply(new(Id, B, IsComplete: false, default), Now) is { Found.Count: 0, NotFound: Unanswered });
 
         Begin(Id, View(B, C));
         Assert.Null(_lookups.OnReply(new(Id, B, true, default), Now));
         Assert.Null(_lookups.OnReply(new(Id, B, true, default), Now));
-        Assert.True(_lookups.OnReply(new(Id, C, true, default), Now) is { Found.Count: 0, IsCertain: true });
+        Assert.True(_lookups.OnReply(new(Id, C, true, default), Now) is { Found.Count: 0, NotFound: Certain });
     }
 
     [Fact]
     public void Not_found_is_uncertain_when_a_member_did_not_answer_or_could_not_be_asked()
     {
         Begin(Id, View(B));
-        Assert.Empty(_lookups.OnTime(After(999)));
-        Assert.False(Assert.Single(_lookups.OnTime(After(1000))).IsCertain);
+        Assert.Empty(_lookups.OnTime(After(4999)));
+        Assert.Equal(Unanswered, Assert.Single(_lookups.OnTime(After(5000))).NotFound);
 
         Begin(Id, View(B));
-        Assert.False(Assert.Single(See(View(C))).IsCertain);
+        Assert.Equal(Unanswered, Assert.Single(See(View(C))).NotFound);
 
         Begin(Id, View(new(B), Unreachable(C)));
-        Assert.False(_lookups.OnReply(new(Id, B, true, default), Now)!.IsCertain);
+        Assert.Equal(Unanswered, _lookups.OnReply(new(Id, B, true, default), Now)!.NotFound);
     }
 
     [Fact]
@@ -75,14 +76,37 @@ public sealed class LookupTrackerTests
     }
 
     [Fact]
-    public void Those_who_are_out_of_reach_are_waited_for_no_longer_than_others()
+    public void Those_who_are_out_of_reach_are_waited_for_only_briefly()
     {
         Begin(Id, View(B));
         Assert.Empty(See(View(Unreachable(B))));
-        Assert.False(Assert.Single(_lookups.OnTime(After(1000))).IsCertain);
+        Assert.Equal(Unanswered, Assert.Single(_lookups.OnTime(After(1000))).NotFound);
 
         Begin(Id, View(Unreachable(B)));
-        Assert.False(Assert.Single(_lookups.OnTime(After(1000))).IsCertain);
+        Assert.Equal(Unanswered, Assert.Single(_lookups.OnTime(After(1000))).NotFound);
+    }
+
+    [Fact]
+    public void A_member_in_reach_that_has_not_answered_is_asked_again()
+    {
+        Begin(Id, View(B, C));
+        _lookups.OnReply(new(Id, B, true, default), Now);
+
+        foreach (var milliseconds in (int[])[999, 1000, 1999, 2000]) Assert.Empty(_lookups.OnTime(After(milliseconds)));
+
+        Assert.Equal([B, C, C, C], _asked);
+        Assert.Single(_lookups.OnReply(new(Id, C, true, new byte[] { 1 }), After(2500))!.Found);
+    }
+
+    [Fact]
+    public void After_a_standstill_the_time_begins_anew_and_members_out_of_reach_get_as_long_as_others()
+    {
+        Begin(Id, View(B));
+        _lookups.OnStandstill(After(6000));
+        See(View(Unreachable(B)));
+
+        Assert.Empty(_lookups.OnTime(After(10_999)));
+        Assert.Equal(Unanswered, Assert.Single(_lookups.OnTime(After(11_000))).NotFound);
     }
 
     [Fact]
@@ -100,13 +124,13 @@ public sealed class LookupTrackerTests
     }
 
     [Fact]
-    public void Where_there_is_nobody_else_nobody_has_it() => Assert.True(Begin(Id, View(Array.Empty<MemberId>())));
+    public void Where_there_is_nobody_else_nobody_has_it() => Assert.Equal(Certain, Begin(Id, View(Array.Empty<MemberId>())));
 
     [Fact]
     public void A_certain_answer_is_remembered_for_a_while_and_forgotten_when_the_id_arrives()
     {
         Unknown(Id, Now);
-        Assert.True(Begin(Id, View(B), now: After(4999)));
+        Assert.Equal(Certain, Begin(Id, View(B), now: After(4999)));
 
         _lookups.OnArrived(Id);
         Assert.Null(Begin(Id, View(B), now: After(4999)));
@@ -138,9 +162,9 @@ public sealed class LookupTrackerTests
     {
         for (var n = 1; n <= 4; n++) Unknown(Pieces.Id(n), Now);
 
-        Assert.True(Begin(Pieces.Id(5), View(B), hasEverything: true));
-        Assert.False(Begin(Pieces.Id(6), View(B), hasEverything: false));
-        Assert.False(Begin(Pieces.Id(7), View(new ViewMember(B), Unreachable(C)), hasEverything: true));
+        Assert.Equal(Certain, Begin(Pieces.Id(5), View(B), hasEverything: true));
+        Assert.Equal(Unanswered, Begin(Pieces.Id(6), View(B), hasEverything: false));
+        Assert.Equal(Unanswered, Begin(Pieces.Id(7), View(new ViewMember(B), Unreachable(C)), hasEverything: true));
         Assert.Equal(3, _lookups.NotAsked);
 
         Assert.Null(Begin(Pieces.Id(8), View(B), now: After(100)));
@@ -171,11 +195,11 @@ public sealed class LookupTrackerTests
     private void Unknown(SessionId id, DateTimeOffset now)
     {
         Assert.Null(Begin(id, View(B), now: now));
-        Assert.True(_lookups.OnReply(new(id, B, true, default), now)!.IsCertain);
+        Assert.Equal(Certain, _lookups.OnReply(new(id, B, true, default), now)!.NotFound);
     }
 
-    private bool? Begin(
-        SessionId id, View view, bool hasEverything = false, DateTimeOffset? now = null, TaskCompletionSource<bool>? waiter = null,
+    private SearchResult? Begin(
+        SessionId id, View view, bool hasEverything = false, DateTimeOffset? now = null, TaskCompletionSource<SearchResult>? waiter = null,
         MemberId? holder = null, int copies = SessionSettings.AllCopies)
     {
         _candidates = In(view, holder, copies);

@@ -31,7 +31,7 @@ public sealed class SearchTests
         JoinWithoutGreeting(B);
         _a.Tick(after: TimeSpan.FromSeconds(10));
 
-        Assert.True(LookFor(Id) is { IsCompleted: true, Result: false });
+        Assert.True(LookFor(Id) is { IsCompleted: true, Result: SearchResult.Unanswered });
 
         Greet(B);
         Assert.False(LookFor(Id).IsCompleted);
@@ -41,7 +41,7 @@ public sealed class SearchTests
     [Fact]
     public void Nobody_is_waited_for_where_there_is_nobody()
     {
-        Assert.True(LookFor(Id) is { IsCompleted: true, Result: false });
+        Assert.True(LookFor(Id) is { IsCompleted: true, Result: SearchResult.Unanswered });
     }
 
     private void JoinWithoutGreeting(MemberId other) => _a.Tell(new MembersChanged([new(A), new(other)], IsMember: true));
@@ -49,9 +49,9 @@ public sealed class SearchTests
     private void Greet(MemberId other) =>
         _a.Tell(new Welcome(ProtocolVersion.Current, SettingsTests.Read("").Context, other), other);
 
-    private Task<bool> LookFor(SessionId id)
+    private Task<SearchResult> LookFor(SessionId id)
     {
-        var answer = new TaskCompletionSource<bool>();
+        var answer = new TaskCompletionSource<SearchResult>();
         _a.Tell(new SearchRequest(id, CarriesTokens: false, answer));
         return answer.Task;
     }

@@ -32,7 +32,7 @@ public sealed class SoughtSessionsTests
         _a.Tell(Batch(1, new SessionPiece(_id, Written("since"))), B);
         Answer(_id, Written("found"));
 
-        Assert.True(found is { IsCompleted: true, Result: true });
+        Assert.True(found is { IsCompleted: true, Result: SearchResult.Certain });
         Assert.Equal(["found", "since"], Names);
     }
 
@@ -72,8 +72,7 @@ public sealed class SoughtSessionsTests
     {
         var commit = new PendingCommit(CommitLevel.None);
         _a.Tell(new CommitRequest(_id, new() { Attributes = new Dictionary<string, byte[]?> { ["new"] = [1] } }, commit));
-        _a.Tick(TimeSpan.FromSeconds(2));
-        _a.Tell(Signal.Wake);
+        _a.Run(TimeSpan.FromSeconds(5));
 
         await Assert.ThrowsAsync<SessionUnansweredException>(() => commit.Task);
     }
@@ -112,8 +111,7 @@ public sealed class SoughtSessionsTests
 
         _a.Tell(new LookupRequest(held) { IsToUse = true, Seen = [new(new(C.Incarnation), 9)] }, B);
         Assert.Empty(_a.SentTo<LookupReply>(B));
-        _a.Tick(TimeSpan.FromSeconds(1));
-        _a.Tell(Signal.Wake);
+        _a.Run(TimeSpan.FromSeconds(1));
 
         Assert.True(Assert.Single(_a.SentTo<LookupReply>(B)) is { IsKnown: true, IsComplete: false });
     }
@@ -133,9 +131,9 @@ public sealed class SoughtSessionsTests
     private void Say(params MemberId[] members) =>
         _a.Tell(new NotesChanged([.. members.Select(member => new MemberNote(member, IsDrained: false) { Copies = 2 })]));
 
-    private Task<bool> LookFor(SessionId id)
+    private Task<SearchResult> LookFor(SessionId id)
     {
-        var found = new TaskCompletionSource<bool>();
+        var found = new TaskCompletionSource<SearchResult>();
         _a.Tell(new SearchRequest(id, CarriesTokens: false, found));
         return found.Task;
     }

@@ -41,6 +41,19 @@ public sealed class TokenWaitsTests
     }
 
     [Fact]
+    public void The_time_in_which_this_member_stands_still_does_not_count()
+    {
+        var request = Begin((B, 5));
+
+        _a.Tick(after: TimeSpan.FromSeconds(6));
+        Wait(999);
+        Assert.False(request.IsCompleted);
+
+        Wait(1);
+        Assert.True(request.IsCompleted);
+    }
+
+    [Fact]
     public void After_a_moment_the_origin_is_asked_once_at_a_time_however_many_wait()
     {
         Apply(B, upTo: 4);
@@ -203,11 +216,7 @@ public sealed class TokenWaitsTests
         return answer.Task;
     }
 
-    private void Wait(double milliseconds)
-    {
-        _a.Tick(TimeSpan.FromMilliseconds(milliseconds));
-        _a.Tell(Signal.Wake);
-    }
+    private void Wait(double milliseconds) => _a.Run(TimeSpan.FromMilliseconds(milliseconds));
 
     private RepairRequest[] Asked(MemberId member) => [.. _a.SentTo<RepairRequest>(member)];
 

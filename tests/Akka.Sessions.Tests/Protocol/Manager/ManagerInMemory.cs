@@ -102,6 +102,17 @@ internal sealed class ManagerInMemory : IManagerPort, ISessionPort, IOffersPort
         Tell(Signal.Announce);
     }
 
+    /// <summary>Time passes while the member runs. One long <see cref="Tick"/> is a member that stood still.</summary>
+    public void Run(TimeSpan time)
+    {
+        var step = TimeSpan.FromMilliseconds(500);
+        for (; time > TimeSpan.Zero; time -= step)
+        {
+            Tick(time < step ? time : step);
+            Tell(Signal.Wake);
+        }
+    }
+
     /// <summary>Time passes, and what has to be forgotten by then is.</summary>
     public void Forget(TimeSpan after = default)
     {

@@ -71,12 +71,12 @@ public sealed class NewcomersTests
     public async Task Nobody_waits_for_the_answer_of_a_member_that_has_not_greeted()
     {
         _a.Tell(new MembersChanged([new(A), new(B)], IsMember: true));
-        var answer = new TaskCompletionSource<bool>();
+        var answer = new TaskCompletionSource<SearchResult>();
 
         _a.Tell(new SearchRequest(SessionId.New(), CarriesTokens: false, answer));
 
         Assert.True(answer.Task.IsCompleted);
-        Assert.False(await answer.Task, "B may have brought the session along.");
+        Assert.True(await answer.Task is SearchResult.Unanswered, "B may have brought the session along.");
     }
 
     private Task<CommitReceipt> Write(CommitLevel level)

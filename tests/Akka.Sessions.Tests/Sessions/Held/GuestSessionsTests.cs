@@ -167,16 +167,34 @@ public sealed class GuestSessionsTests
         Use();
         Assert.True(_a.Board.Sessions.TryGet(_elsewhere, out var guest) && !_a.Board.Sessions.IsPartial(guest));
 
-        _a.Tell(new Cursors(B, 5, []), B);
-        _a.Tell(new RepairUnavailable(new(B.Incarnation), FirstHeld: 5, LastNumber: 5, AskedTo: 4), B);
-        for (var at = 0; at < _a.Sent.Count; at++)
-        {
-            // Neither has anything else.
-            if (_a.Sent[at] is (var member, DigestOffer offer))
-                _a.Tell(new DigestEntries(offer.ExchangeId, member, offer.FromBucket, Buckets.Count, [], []), member);
-        }
+        LoseBatchesOfB();
 
         Assert.True(_a.Board.Sessions.IsPartial(guest));
+    }
+
+    [Fact]
+    public void After_lost_batches_a_holder_is_also_asked_for_a_session_whose_bucket_is_still_coming()
+    {
+        _a.See(new ViewMember(B), Unreachable(C));
+        _a.Tell(new CommitRequest(_elsewhere, new() { Created = Now }, new(CommitLevel.None)));
+        Assert.True(_a.Board.Sessions.TryGet(_elsewhere, out var session) && !session.IsGuest && !_a.Board.Sessions.IsPartial(session));
+
+        LoseBatchesOfB();
+
+        Assert.True(_a.Board.Sessions.IsPartial(session));
+    }
+
+    [Fact]
+    public void A_holder_publishes_for_the_guests_what_a_comparison_has_added_and_nothing_else()
+    {
+        _a.Tell(BatchOfB(1, _here), B);
+        var unknown = Buckets.NewIdBeside(_here, SessionId.MaxBits);
+        SessionPiece[] pieces = [new(_here, SessionState.Merge(Written("batch"), Written("apart"))), new(unknown, Written("apart"))];
+
+        _a.Tell(new DigestContent(1, C, 0, pieces.SelectMany(piece => PieceCodec.Write(piece, PieceCodec.NoAuthor)).ToArray(), []), C);
+
+        var news = Assert.Single(_a.Offered);
+        Assert.Equal((_here, "apart"), (news.Id, Assert.Single(news.State.Attributes.LiveNames)));
     }
 
     [Fact]
@@ -205,6 +223,19 @@ public sealed class GuestSessionsTests
         Assert.True(IsThere);
     }
 
+    private void LoseBatchesOfB()
+    {
+        _a.Sent.Clear();
+        _a.Tell(new Cursors(B, 5, []), B);
+        _a.Tell(new RepairUnavailable(new(B.Incarnation), FirstHeld: 5, LastNumber: 5, AskedTo: 4), B);
+        for (var at = 0; at < _a.Sent.Count; at++)
+        {
+            // Neither has anything else.
+            if (_a.Sent[at] is (var member, DigestOffer offer))
+                _a.Tell(new DigestEntries(offer.ExchangeId, member, offer.FromBucket, Buckets.Count, [], []), member);
+        }
+    }
+
     private void HoldOn(int copies) =>
         _a.Tell(new NotesChanged([.. new[] { B, C }.Select(member => new MemberNote(member, IsDrained: false) { Copies = copies })]));
 
@@ -212,12 +243,12 @@ public sealed class GuestSessionsTests
     {
         var found = Search();
         Answer();
-        Assert.True(found.Task.Result);
+        Assert.Equal(SearchResult.Certain, found.Task.Result);
     }
 
-    private TaskCompletionSource<bool> Search()
+    private TaskCompletionSource<SearchResult> Search()
     {
-        var found = new TaskCompletionSource<bool>();
+        var found = new TaskCompletionSource<SearchResult>();
         _a.Tell(new SearchRequest(_elsewhere, CarriesTokens: false, found));
         return found;
     }

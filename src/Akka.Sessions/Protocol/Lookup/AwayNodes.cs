@@ -1,0 +1,41 @@
+namespace Akka.Sessions.Lookup;
+
+/// <summary>
+/// Nodes that were parted from this one without leaving. Such a node may have crashed, or it may live on with sessions that no member has.
+/// It is away until a member at its address is up, or until it is too late for it to bring sessions.
+/// </summary>
+internal sealed class AwayNodes
+{
+    private readonly Dictionary<string, Moment> _since = new(StringComparer.Ordinal);
+    private readonly TimeSpan _limit;
+
+    /// <param name="limit">For how long a removed node brings its sessions along.</param>
+    /// <param name="former">The last contacts of this node's earlier lives. It is parted from all members there.</param>
+    /// <param name="now">The current time.</param>
+    public AwayNodes(TimeSpan limit, IEnumerable<LastContact> former, Moment now)
+    {
+        _limit = limit;
+        foreach (var contact in former)
+        {
+            foreach (var (address, parted) in contact.Partings) _since[address] = parted;
+            foreach (var member in contact.With.Others) _since[member.Id.Address] = now;
+        }
+    }
+
+    public bool IsAny => _since.Count > 0;
+
+    public void OnView(View before, View view, Moment now)
+    {
+        foreach (var address in ContactWatch.PartedBetween(before, view)) _since[address] = now;
+        // Every member knows of one that is up, and asks it. It does not call an id unknown before it has merged what it brings.
+        foreach (var member in view.Others.Where(member => member.Standing is MemberStanding.Up)) _since.Remove(member.Id.Address);
+    }
+
+    public void OnTime(Moment now)
+    {
+        foreach (var (address, since) in _since)
+        {
+            if (now.Since(since) >= _limit) _since.Remove(address);
+        }
+    }
+}

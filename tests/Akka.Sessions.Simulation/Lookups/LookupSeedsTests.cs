@@ -1,0 +1,27 @@
+using Xunit.Abstractions;
+
+namespace Akka.Sessions.Simulation.Lookups;
+
+/// <summary>
+/// What requests find on nodes that stand still, and while nodes are removed. SIMULATION_LOOKUPS says how many clusters (40 unless told).
+/// </summary>
+[Collection(nameof(Simulated))]
+public sealed class LookupSeedsTests(ITestOutputHelper output)
+{
+    private readonly SeedRun _removals = new("removal", RemovalPlay.Play);
+    private readonly SeedRun _standstills = new("standstill", StandstillPlay.Play);
+
+    private static int Count => SeedRun.Setting("SIMULATION_LOOKUPS", 40);
+
+    [Fact]
+    public void Sessions_of_removed_nodes_are_never_called_unknown_and_reach_every_reader() => output.WriteLine(_removals.Play(Count));
+
+    [Fact]
+    public void No_lookup_gives_up_because_a_node_is_slow() => output.WriteLine(_standstills.Play(Count));
+
+    [Fact]
+    public void A_seed_with_a_removal_plays_the_same_every_time() => output.WriteLine(_removals.PlayTwice());
+
+    [Fact]
+    public void A_seed_with_a_standstill_plays_the_same_every_time() => output.WriteLine(_standstills.PlayTwice());
+}

@@ -1,0 +1,118 @@
+using Akka.Sessions.Simulation.Judge;
+using Akka.Sessions.Simulation.Play;
+using Akka.Sessions.Simulation.World;
+
+namespace Akka.Sessions.Simulation.Lookups;
+
+/// <summary>Visitors that have one session each, and send their requests to the member that a play chooses.</summary>
+internal sealed class Visitors(SimulatedWorld world)
+{
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
+
+    private readonly Basket _basket = new();
+
+    /// <summary>Each session, with the names of the attributes that were written to it.</summary>
+    public Dictionary<SessionId, List<string>> Sessions { get; } = [];
+
+    /// <summary>Those of them that were invalidated.</summary>
+    public HashSet<SessionId> Ended { get; } = [];
+
+    /// <summary>Settings under which no session expires during a play, and a removed node may bring its sessions for 30 s.</summary>
+    public static SessionSettings SettingsWith(string copies) =>
+        SimulatedSettings.Read($"akka.sessions {{ copies = {copies}, idle-timeout = 10 m, tombstone-retention = 1 m }}");
+
+    public SessionId NewId() => _basket.NewId(world.Random);
+
+    public void Create(SimulatedMember member, int count)
+    {
+        for (; count > 0; count--)
+        {
+            var id = NewId();
+            Sessions[id] = [];
+            Write(member, id, handle: null);
+        }
+    }
+
+    /// <summary>Adds an attribute to the session, or creates the session if there is no handle.</summary>
+    public void Write(SimulatedMember member, SessionId id, SessionHandle? handle)
+    {
+        var name = $"item-{_basket.NextNumber()}";
+        var changes = new SessionChanges
+        {
+            Attributes = new Dictionary<string, byte[]?> { [name] = [1] }, Created = handle is null ? member.Clock.GetUtcNow() : null,
+        };
+        Sessions[id].Add(name);
+        member.Ask(handle, new CommitRequest(id, changes, new PendingCommit(CommitLevel.None)));
+    }
+
+    public void Invalidate(SimulatedMember member, SessionHandle handle)
+    {
+        Ended.Add(handle.Id);
+        member.Ask(handle, new InvalidateRequest(handle.Id, new SessionChanges(), new PendingCommit(CommitLevel.None)));
+    }
+
+    /// <summary>Finds a session as a request does. Nothing is answered if the member ends meanwhile.</summary>
+    public void Find(SimulatedMember member, SessionId id, Action<Visit> then) => member.WhenAwake(() =>
+    {
+        if (Open(member, id, isAll: false) is { } here)
+        {
+            then(new(here, IsCertain: true));
+            return;
+        }
+
+        var answer = new TaskCompletionSource<SearchResult>();
+        member.Ask(null, new SearchRequest(id, CarriesTokens: false, answer));
+        Await();
+
+        void Await()
+        {
+            if (answer.Task is { IsCompleted: true, Result: var result })
+                then(new(Open(member, id, isAll: result is not SearchResult.Unanswered), IsCertain: result is SearchResult.Certain));
+            else if (member.IsAlive) world.Time.After(Look, Await);
+        }
+    });
+
+    /// <summary>Lets time pass until the member has answered.</summary>
+    public Visit Find(SimulatedMember member, SessionId id)
+    {
+        Visit? visit = null;
+        Find(member, id, answered => visit = answered);
+        RunUntil($"{world.NameOf(member.Id)} answers", () => visit is not null);
+        return visit!;
+    }
+
+    /// <summary>Starts all nodes, and lets time pass until they are one cluster.</summary>
+    public void StartCluster()
+    {
+        if (world.Settings.Copies != SessionSettings.AllCopies) world.PassNotes();
+        foreach (var node in world.Nodes) world.Start(node);
+        RunUntilSettled();
+    }
+
+    public void RunUntilSettled() => RunUntil("the cluster is whole", () => world.IsSettled);
+
+    public void RunUntil(string what, Func<bool> holds)
+    {
+        for (var until = world.Time.Now + LongestWait; !holds(); Run(Look))
+            Require(world.Time.Now < until, $"it takes more than {LongestWait} until {what}");
+    }
+
+    public void Run(TimeSpan time) => world.Time.RunUntil(world.Time.Now + time);
+
+    public static void Require(bool holds, string broken)
+    {
+        if (!holds) throw new BrokenPromiseException(broken);
+    }
+
+    private static SessionHandle? Open(SimulatedMember member, SessionId id, bool isAll)
+    {
+        var sessions = member.Board.Sessions;
+        if (!sessions.TryGet(id, out var handle) || handle.State.IsEmpty || (!isAll && sessions.IsPartial(handle))) return null;
+        sessions.Touch(handle, member.Clock.GetMoment());
+        return handle;
+    }
+}
+
+/// <summary>What a request has found.</summary>
+internal sealed record Visit(SessionHandle? Session, bool IsCertain);
