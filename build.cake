@@ -27,7 +27,7 @@ Task("Explore")
                 Filter = "FullyQualifiedName!~A_seed_plays",
                 EnvironmentVariables =
                 {
-                    ["SESSIONS_SEED"] = seed, ["HOSTILE_SEED"] = seed, ["LEASE_FIRST"] = seed, ["SIMULATION_FIRST"] = seed,
+                    ["SESSIONS_SEED"] = seed, ["HOSTILE_SEED"] = seed, ["SIMULATION_FIRST"] = seed,
                 },
             });
         }

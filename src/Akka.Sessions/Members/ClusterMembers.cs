@@ -5,7 +5,8 @@ namespace Akka.Sessions.Members;
 /// <summary>
 /// The members of the cluster, collected from its events. The events of one change arrive one by one and in any order, so a node may hear
 /// that it is Up before it hears of the members that were there earlier. It would take itself for the only member, and be ready without a
-/// session. So it counts itself as joining until it has seen the whole state of the cluster.
+/// session. So it counts itself as joining until it has seen the whole state of the cluster. In the same way it may hear that the others
+/// are down just before it hears that of itself. So they count as unreachable until the cluster has removed them.
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="role">Only members with this role take part; empty for all.</param>
@@ -13,6 +14,7 @@ internal sealed class ClusterMembers(UniqueAddress self, string role)
 {
     private readonly Dictionary<UniqueAddress, Member> _members = [];
     private readonly HashSet<UniqueAddress> _unreachable = [];
+    private readonly HashSet<UniqueAddress> _down = [];
     private bool _hasSeenAll;
 
     public MembersChanged Now => new([.. _members.Values.Where(TakesPart).Select(InView).OfType<ViewMember>()], _members.ContainsKey(self))
@@ -31,16 +33,15 @@ internal sealed class ClusterMembers(UniqueAddress self, string role)
         switch (change)
         {
             case ClusterEvent.CurrentClusterState state:
-                foreach (var member in state.Members) _members[member.UniqueAddress] = member;
+                foreach (var member in state.Members) OnMember(member);
                 foreach (var member in state.Unreachable) _unreachable.Add(member.UniqueAddress);
                 _hasSeenAll |= MustSeeAll;
                 break;
             case ClusterEvent.MemberRemoved removed:
-                _members.Remove(removed.Member.UniqueAddress);
-                _unreachable.Remove(removed.Member.UniqueAddress);
+                Remove(removed.Member.UniqueAddress);
                 break;
             case ClusterEvent.IMemberEvent changed:
-                _members[changed.Member.UniqueAddress] = changed.Member;
+                OnMember(changed.Member);
                 break;
             case ClusterEvent.UnreachableMember lost:
                 _unreachable.Add(lost.Member.UniqueAddress);
@@ -49,13 +50,39 @@ internal sealed class ClusterMembers(UniqueAddress self, string role)
                 _unreachable.Remove(back.Member.UniqueAddress);
                 break;
         }
+
+        // The cluster removes nobody while it misses a member. Until then that member keeps this node from taking itself for the last one.
+        if (_members.Values.Any(member => TakesPart(member) && IsMissed(member.UniqueAddress)))
+        {
+            foreach (var stopped in _down.Except(_unreachable).ToArray()) Remove(stopped);
+        }
     }
+
+    /// <summary>The cluster has ended on this node. It then says that all members are removed, and this node need not be the first.</summary>
+    public void OnEnded() => Remove(self);
+
+    private void OnMember(Member member)
+    {
+        if (member.Status is MemberStatus.Down && !member.UniqueAddress.Equals(self)) _down.Add(member.UniqueAddress);
+        else _members[member.UniqueAddress] = member;
+    }
+
+    private void Remove(UniqueAddress member)
+    {
+        _members.Remove(member);
+        _unreachable.Remove(member);
+        _down.Remove(member);
+    }
+
+    private bool IsMissed(UniqueAddress member) => _unreachable.Contains(member) && !member.Equals(self);
+
+    private bool IsReachable(UniqueAddress member) => !_unreachable.Contains(member) && !_down.Contains(member);
 
     private bool TakesPart(Member member) => role.Length == 0 || member.HasRole(role);
 
     private ViewMember? InView(Member member) =>
         StandingOf(member) is { } standing
-            ? new(IdOf(member.UniqueAddress), standing, IsReachable: !_unreachable.Contains(member.UniqueAddress))
+            ? new(IdOf(member.UniqueAddress), standing, IsReachable(member.UniqueAddress))
             : null;
 
     private MemberStanding? StandingOf(Member member) => member.Status switch

@@ -125,8 +125,8 @@ internal sealed class KnownMembers : IHolders
     /// </summary>
     public void Renew()
     {
-        var (before, now) = (View, new View(_node.Self, _membership.Current.Members.Select(_greetings.Judge)));
-        if (!now.Members.SequenceEqual(before.Members))
+        var (before, now) = (View, new View(_node.Self, _membership.Current.Members.Select(_greetings.Judge), _membership.IsOut));
+        if (!now.Members.SequenceEqual(before.Members) || now.IsOut != before.IsOut)
         {
             View = now;
             _node.Log.ViewChanged(now.Members.Length, now.Members.Count(member => !member.IsReachable));

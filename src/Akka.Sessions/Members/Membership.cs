@@ -1,6 +1,10 @@
 namespace Akka.Sessions.Members;
 
 /// <summary>The members according to the cluster. Warns while this node has joined none.</summary>
+/// <remarks>
+/// When this node is removed, the cluster says that all members are gone. But they go on without it. So they stay here as unreachable,
+/// and nothing is decided as if this node were the last one.
+/// </remarks>
 internal sealed class Membership(ManagerSurroundings node)
 {
     private static readonly TimeSpan JoinPatience = TimeSpan.FromSeconds(10);
@@ -13,13 +17,24 @@ internal sealed class Membership(ManagerSurroundings node)
 
     public MembersChanged Current { get; private set; } = new([], IsMember: false);
 
+    /// <summary>This node took part, and has left or is being removed. It never takes part again.</summary>
+    public bool IsOut { get; private set; }
+
     public void OnChanged(MembersChanged members)
     {
         if (Current.IsMember && !members.IsMember && !node.Board.IsStopping) node.Log.RemovedFromCluster(node.Self);
         if (IsLeaving(members) && !IsLeaving(Current) && !node.Board.IsStopping) node.Board.LeaveOrdered();
-        Current = members;
+        IsOut |= HasSelf(Current) && !HasSelf(members);
+        Current = IsOut ? members with { Members = [.. FormerOthers(members)], IsOldest = false } : members;
         _hasJoined |= members.IsMember;
     }
+
+    private bool HasSelf(MembersChanged members) => members.Members.Any(member => member.Id == node.Self);
+
+    private IEnumerable<ViewMember> FormerOthers(MembersChanged now) =>
+        from former in Current.Members
+        where former.Id != node.Self
+        select former with { IsReachable = now.Members.Any(member => member.Id == former.Id && member.IsReachable) };
 
     private bool IsLeaving(MembersChanged members) =>
         members.Members.Any(member => member.Id == node.Self && member.Standing is MemberStanding.Leaving);

@@ -13,6 +13,9 @@ internal readonly record struct SessionPiece(SessionId Id, SessionState State, i
     /// a session late, for example after a restart, does not take it for one that was just used.
     /// </summary>
     public TimeSpan IdleFor { get; init; }
+
+    /// <summary>The piece is one commit, made while its member had the lease of the session.</summary>
+    public bool IsLeased { get; init; }
 }
 
 /// <summary>An access to a session. Accesses are collected, and sent together.</summary>

@@ -223,7 +223,7 @@ internal sealed class ReplicatedSession : IReplicatedSession
         {
             _pending = _pending.Next();
             _node.ThrowIfStopped();
-            _node.Ask(_handle, request);
+            _node.Ask(_handle, _node.Board.Leases.Admit(request));
             var receipt = await ReceiptOf(request.Commit, cancellationToken);
             _pending.Arrived();
             EndDeferred();

@@ -32,6 +32,9 @@ internal sealed class LeaseWish(SessionNode node, SessionId id, Func<IReadOnlyLi
             var (refusal, written) = await AnswerAsync(cancellationToken);
             if (refusal is { } reason) throw Refused(reason);
             await CatchUpAsync(written, cancellationToken);
+            node.Board.Leases.Add(id, lease);
+            // A later life may have begun meanwhile, which doesn't know of this lease.
+            node.ThrowIfStopped();
             return lease;
         }
         catch
@@ -98,7 +101,9 @@ internal sealed class SessionLease(SessionNode node, SessionId id, ILeaseWaiter 
 
     public void Dispose()
     {
-        if (Interlocked.Exchange(ref _isGivenBack, 1) == 0) node.Actor.Tell(new LeaseUnwanted(wish, Written), ActorRefs.NoSender);
+        if (Interlocked.Exchange(ref _isGivenBack, 1) != 0) return;
+        node.Board.Leases.Remove(id, this);
+        node.Actor.Tell(new LeaseUnwanted(wish, Written), ActorRefs.NoSender);
     }
 
     // Only a commit of this member counts: other members report theirs.

@@ -82,6 +82,7 @@ internal sealed class SessionManager : ISessionManager
         node.Board.Sessions.EntryWritten = EntryWritten;
         _isKept = isKept;
         var isBack = _node is not null;
+        if (_node is { } former) node.Board.Leases.Follow(former.Board.Leases);
         lock (_atStart)
         {
             while (_atStart.TryDequeue(out var work)) work(node);

@@ -5,6 +5,9 @@ internal sealed record Offer(SessionPiece[] Pieces, PendingCommit? Commit)
 {
     /// <summary>Earlier changes of id, sent again so that whoever gets the pieces knows them, too.</summary>
     public IReadOnlyList<SessionPiece> IdChanges { get; init; } = [];
+
+    /// <summary>The write, if it was made under a lease. It gets the number of its batch.</summary>
+    public LeasedWrite? Leased { get; init; }
 }
 
 /// <summary>

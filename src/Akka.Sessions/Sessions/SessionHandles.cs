@@ -27,6 +27,8 @@ internal sealed class SessionHandles
 
     public UnheardIdChanges IdChanges { get; } = new();
 
+    public UnconfirmedWrites Unconfirmed { get; } = new();
+
     public MemoryRoom Room { get; } = new();
 
     /// <summary>The sessions to write to the cache; null if there is none.</summary>

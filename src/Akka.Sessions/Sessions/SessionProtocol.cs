@@ -50,7 +50,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
         switch (request)
         {
             case CommitRequest:
-                Replicate(Written(request.Changes, Now), request.Commit);
+                Replicate(Written(request, Now, out var leased), request.Commit, leased);
                 break;
             case InvalidateRequest:
                 Replicate(handle.State.Invalidate(Now, surroundings.Writer), request.Commit);
@@ -62,11 +62,14 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
     }
 
     // Each user has checked the limits only for its own changes. Only here are all changes known.
-    private SessionWrite Written(SessionChanges changes, DateTimeOffset now)
+    private SessionWrite Written(SessionRequest request, DateTimeOffset now, out LeasedWrite? leased)
     {
-        var written = handle.State.Write(changes, now, surroundings.Writer);
+        var state = request.IsLeased ? UnconfirmedWrites.WithRoom(handle.State) : handle.State;
+        var written = state.Write(request.Changes, now, surroundings.Writer);
         if (!CacheKey.IsShelf(handle.Id)) surroundings.Settings.Limits.CheckWrite(handle.State.Attributes, written.State.Attributes);
         SessionLimits.CheckMemory(surroundings.Handles.Room.Everywhere is Room.None, handle.State.Attributes, written.State.Attributes);
+        leased = request.IsLeased ? new(handle.Id, written.Delta.HighestStamp, handle.State, new(surroundings.Writer)) : null;
+        if (leased is not null) surroundings.Handles.Unconfirmed.Add(leased);
         return written;
     }
 
@@ -84,9 +87,8 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
     private void ChangeId(IdChangeRequest request)
     {
         var now = Now;
-        var written = request.Changes.HasWrites
-            ? Written(request.Changes, now)
-            : new SessionWrite(handle.State, SessionState.Empty);
+        LeasedWrite? leased = null;
+        var written = request.Changes.HasWrites ? Written(request, now, out leased) : new SessionWrite(handle.State, SessionState.Empty);
         var changed = written.State.MoveTo(request.Target, now, surroundings.Writer);
         var moved = new SessionPiece(request.Target, changed.Moved);
         var before = handle.State;
@@ -98,7 +100,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
         // The others hear of the change, and acknowledge it, only when the new id is here, so that whoever is told the new id finds the
         // session under it. The content goes along, since another member may not have all of it, and whoever wrote that may be gone.
         var port = Port;
-        var offer = OfferOf([new(handle.Id, changed.Old.Delta), moved], request.Commit);
+        var offer = OfferOf([new(handle.Id, changed.Old.Delta), moved], request.Commit, leased);
         Port.ToManager(new MergeRequest(moved, default, new Countdown(1, () => port.Offer(offer)))
         {
             IsOnlyHere = true, IsWhole = !handle.IsPartial,
@@ -115,6 +117,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
             if (before.IsMoved && handle.Digest == SessionDigest.None) PassOnEnds(outcome.Forwards);
             // A batch that was sent again brings no new access: the one in it may have been long ago.
             if (!ReferenceEquals(before, outcome.State)) handle.NoteAccess(request.Piece, surroundings.Clock.GetUptime());
+            if (request.Piece.IsLeased) NoteLeased(request, before);
             Publish(outcome.State);
             // Somebody has asked for it, and is about to use it.
             if (request.IsWhole) (handle.IsPartial, handle.IsAwaited) = (false, true);
@@ -137,6 +140,10 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
             request.Countdown?.Signal();
         }
     }
+
+    // This member may be removed together with the writer, and then bring the write back as well.
+    private void NoteLeased(MergeRequest request, SessionState before) => surroundings.Handles.Unconfirmed.Add(
+        new(handle.Id, request.Piece.State.HighestStamp, before, request.Source.Stream) { Number = request.Source.Number });
 
     // The id was changed long ago. A member that has forgotten that, or only uses the new id, can't derive that the new id has ended, too.
     private void PassOnEnds(IReadOnlyList<SessionPiece> forwards)
@@ -214,19 +221,19 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
             surroundings.Watch.Tell(new(handle.Id, before, after, Now, isHere, isMove));
     }
 
-    private void Replicate(SessionWrite write, PendingCommit? commit)
+    private void Replicate(SessionWrite write, PendingCommit? commit, LeasedWrite? leased = null)
     {
         var before = handle.State;
-        var piece = new SessionPiece(handle.Id, write.Delta);
+        var piece = new SessionPiece(handle.Id, write.Delta) { IsLeased = leased is not null };
         handle.NoteAccess(piece, surroundings.Clock.GetUptime());
         Publish(write.State);
         surroundings.Handles.Changes?.Mark(handle);
         Tell(before, write.State, isHere: true);
-        Port.Offer(OfferOf([piece], commit));
+        Port.Offer(OfferOf([piece], commit, leased));
     }
 
-    private Offer OfferOf(SessionPiece[] pieces, PendingCommit? commit) =>
-        new(pieces, commit) { IdChanges = surroundings.Handles.IdChanges.LeadingTo(handle.Id) };
+    private Offer OfferOf(SessionPiece[] pieces, PendingCommit? commit, LeasedWrite? leased = null) =>
+        new(pieces, commit) { IdChanges = surroundings.Handles.IdChanges.LeadingTo(handle.Id), Leased = leased };
 
     private void Publish(SessionState state, bool isHeard = false)
     {

@@ -11,6 +11,9 @@ internal abstract record SessionRequest(SessionId Id, SessionChanges Changes, Pe
 
     public int Hops { get; init; }
 
+    /// <summary>This member has the lease of the session, as far as it knows.</summary>
+    public bool IsLeased { get; init; }
+
     /// <summary>The session was not here, and others were asked for it.</summary>
     public bool WasSought { get; init; }
 

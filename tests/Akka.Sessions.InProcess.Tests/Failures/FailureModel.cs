@@ -37,6 +37,24 @@ internal static class FailureModel
         [
             "SplitTests.Both_sides_write_and_after_the_heal_all_have_everything",
         ],
+        ["A user signs out on a node that can't find the session or the ticket"] =
+        [
+            "SplitTests.Both_sides_write_and_after_the_heal_all_have_everything",
+            "BlindEndTests.A_flood_of_ends_pushes_out_no_tombstone_and_there_is_room_again_when_they_are_forgotten",
+        ],
+        ["A node is removed while commits wait there"] =
+        [
+            "RemovedMemberTests.A_commit_that_waits_misses_its_level",
+        ],
+        ["A node is removed while one of its requests has exclusive access"] =
+        [
+            "ReturnTests.A_lease_that_was_taken_away_writes_nothing_over_the_next_holder_in_either_life_of_its_node",
+            "FencingTests.A_write_that_no_majority_has_loses_against_the_next_holder_whatever_the_clocks_say",
+        ],
+        ["Exclusive requests while both nodes continue"] =
+        [
+            "FencingTests.A_write_keeps_its_stamp_when_its_member_goes_on_alone",
+        ],
         ["A commit needs nodes on the other side"] =
         [
             "SplitTests.Levels_count_the_other_side_and_fail_at_once_where_they_cannot_be_reached",

@@ -55,6 +55,28 @@ public sealed class ReturnTests
     }
 
     [Fact]
+    public async Task A_lease_that_was_taken_away_writes_nothing_over_the_next_holder_in_either_life_of_its_node()
+    {
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(3, SessionCluster.KeepMajority, returns: true);
+        var (node, former) = (cluster[0], cluster[0].Id);
+        var id = await node.CreateAsync("counter", "first");
+        using var lost = await node.Manager.AcquireAsync(id);
+        cluster.Network.Partition([0], [1, 2]);
+        await node.SetAsync(id, "counter", "first, late", CommitLevel.None);
+        var left = node.Sessions.Board.Sessions;
+        await Eventually.HoldsAsync("two members", () => cluster[1].Manager.Status.Members.Count == 2);
+        using (await cluster[1].Manager.AcquireAsync(id)) await cluster[1].SetAsync(id, "counter", "first, second", CommitLevel.Majority);
+        await Eventually.HoldsAsync("another life", () => node.Id != former);
+        await cluster.HealAsync();
+
+        Assert.Single(left.Unconfirmed.BySession(left)[id]);
+        await Assert.ThrowsAsync<SessionsStoppedException>(() => node.SetAsync(id, "counter", "first, later"));
+        foreach (var member in cluster.Running) await member.SeesAsync(id, "counter", "first, second");
+        lost.Dispose();
+        await node.SetAsync(id, "counter", "first, second, third");
+    }
+
+    [Fact]
     public async Task Nodes_that_were_cut_off_together_come_back_with_what_one_acknowledged_to_the_other()
     {
         await using var cluster = await SessionCluster.StartOnNetworkAsync(5, SessionCluster.KeepMajority, returns: true);

@@ -24,10 +24,14 @@ public sealed class SplitTests
         await (await cluster[1].OpenAsync(over)).InvalidateAsync(CommitLevel.None);
         var alone = await cluster[0].CreateAsync("made", "alone", CommitLevel.None);
         var together = await cluster[2].CreateAsync("made", "together", CommitLevel.None);
+        var unseen = await cluster[2].CreateAsync("user", "ann", CommitLevel.None);
+        Assert.False((await cluster[0].Manager.InvalidateAsync(unseen, CommitLevel.One)).IsSatisfied);
+        Assert.False((await cluster[0].Manager.InvalidateAsync(unseen, CommitLevel.One)).IsSatisfied);
         await cluster.HealAsync();
 
         foreach (var node in cluster.Running)
         {
+            await Eventually.HoldsAsync("the end", async () => await node.EndOfAsync(unseen) == SessionEndReason.Invalidated);
             await node.SeesAsync(shared, "here", "1");
             await node.SeesAsync(shared, "there", "2");
             await node.SeesAsync(shared, "cart", "second");
@@ -35,6 +39,9 @@ public sealed class SplitTests
             await node.SeesAsync(together, "made", "together");
             await Eventually.HoldsAsync("the end", async () => await node.EndOfAsync(over) == SessionEndReason.Invalidated);
         }
+
+        await Eventually.HoldsAsync("that nothing is written for a made-up id", async () =>
+            await cluster[0].Manager.InvalidateAsync(SessionId.New()) is { IsSatisfied: true, Token: null });
     }
 
     // Of two writes within one millisecond, on two sides of a split, either may be the later one.

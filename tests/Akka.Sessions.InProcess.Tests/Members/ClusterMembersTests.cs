@@ -24,6 +24,26 @@ public sealed class ClusterMembersTests
         Assert.False(members.MustSeeAll);
     }
 
+    [Fact]
+    public async Task A_member_that_is_down_counts_as_unreachable_until_it_is_removed_because_this_node_may_be_next()
+    {
+        await using var cluster = await SessionCluster.StartAsync(2);
+        var own = Akka.Cluster.Cluster.Get(cluster[1].System);
+        await Eventually.HoldsAsync("both up", () => own.State.Members.Count(member => member.Status is MemberStatus.Up) == 2);
+        var members = new ClusterMembers(own.SelfUniqueAddress, role: "");
+        members.On(own.State);
+        var other = own.State.Members.Single(member => member.UniqueAddress != own.SelfUniqueAddress).Copy(MemberStatus.Down);
+
+        members.On(new ClusterEvent.MemberDowned(other));
+        Assert.Contains(new ViewMember(cluster[0].Id, IsReachable: false), members.Now.Members);
+
+        members.On(new ClusterEvent.MemberRemoved(other.Copy(MemberStatus.Removed), MemberStatus.Down));
+        Assert.Equal([new(cluster[1].Id)], members.Now.Members);
+
+        members.On(new ClusterEvent.MemberDowned(own.SelfMember.Copy(MemberStatus.Down)));
+        Assert.Empty(members.Now.Members);
+    }
+
     private static MemberStanding StandingIn(ClusterMembers members, ClusterNode node) =>
         members.Now.Members.Single(member => member.Id == node.Id).Standing;
 }

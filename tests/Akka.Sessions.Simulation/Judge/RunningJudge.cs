@@ -89,9 +89,10 @@ internal sealed class RunningJudge(SimulatedWorld world)
     {
         if (!receipt.IsSatisfied || commit.Pending.ReachableOnly || receipt.Applied.Count > 0) return;
         if (receipt.Level is not (CommitLevel.One or CommitLevel.All)) return;
+        var standing = commit.By.BeforeDismissal ?? commit.By.Board.Standing;
         var other = world.Living.FirstOrDefault(life => life != commit.By && life.ReadySince < commit.At - Acquaintance
-            && commit.By.Board.Standing.Placement.Holds(life.Id, commit.Pending.Session)
-            && commit.By.Board.Standing.View.TryFind(life.Id, out var member) && member.CountsInLevels);
+            && standing.Placement.Holds(life.Id, commit.Pending.Session)
+            && standing.View.TryFind(life.Id, out var member) && member.CountsInLevels);
         if (other is not null)
             throw new BrokenPromiseException($"{world.NameOf(commit.By.Id)} reaches level {receipt.Level} alone beside {world.NameOf(other.Id)}");
     }

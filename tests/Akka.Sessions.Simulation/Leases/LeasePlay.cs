@@ -6,43 +6,47 @@ namespace Akka.Sessions.Simulation.Leases;
 
 /// <summary>
 /// A cluster under a seed's faults, in which all members want a few sessions for themselves. No two members have one at once, everyone is
-/// answered, and in the end nothing is left.
+/// answered, no acknowledged update is lost, and in the end nothing is left.
 /// </summary>
 internal sealed class LeasePlay
 {
+    private static readonly TimeSpan End = TimeSpan.FromSeconds(24);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(13);
     private static readonly SessionId[] Sessions =
         [new("session-session-sess-1"), new("session-session-sess-2"), new("session-session-sess-3")];
 
     private readonly SimulatedWorld _world;
+    private readonly FaultPlan _plan;
+    private readonly Counters _counters;
     private readonly HashSet<(SimulatedMember Member, SessionId Session)> _holders = [];
     private bool _isOver;
 
-    private LeasePlay(SimulatedWorld world) => _world = world;
-
-    public int Granted { get; private set; }
-
-    public int Refused { get; private set; }
+    private LeasePlay(SimulatedWorld world) => (_world, _plan, _counters) = (world, new(world), new(world));
 
     /// <exception cref="BrokenPromiseException">Something that must hold does not.</exception>
-    public static LeasePlay Play(int seed)
+    public static FaultCount Play(int seed, Trace? trace)
     {
-        var world = new SimulatedWorld(seed, new Random(seed).Next(1, 7), new Trace());
-        var (play, plan, end) = (new LeasePlay(world), new FaultPlan(world), TimeSpan.FromSeconds(24));
-        plan.Begin(end);
+        var world = new SimulatedWorld(seed, new Random(seed).Next(1, 7), trace ?? new Trace())
+        {
+            Settings = SimulatedSettings.WithLongRetention,
+        };
+        var play = new LeasePlay(world);
+        play._plan.Begin(End);
+        world.Time.Every(TimeSpan.FromSeconds(1), play._counters.Judge);
         foreach (var node in world.Nodes) world.Time.After(world.Soon(400), () => world.Start(node));
         for (var user = 0; user < 6; user++) world.Time.After(world.Soon(4000), play.AskAgain);
-        world.Time.RunUntil(end);
+        world.Time.RunUntil(End);
 
-        plan.Stop();
-        world.Time.RunUntil(end + TimeSpan.FromSeconds(10));
+        play._plan.Stop();
+        world.Time.RunUntil(End + TimeSpan.FromSeconds(10));
         play._isOver = true;
         world.Time.RunUntil(world.Time.Now + LongestWait + TimeSpan.FromSeconds(15));
         foreach (var member in world.Living)
             Require(member.Manager.Group.Leases == (0, 0), $"{world.NameOf(member.Id)} keeps {member.Manager.Group.Leases}");
         Require(world.History.Errors.Count == 0, $"an error was logged: {world.History.Errors.FirstOrDefault()}");
-        return play;
+        world.Faults.Judged = play._counters.Acknowledged;
+        return world.Faults;
     }
 
     private void AskAgain()
@@ -58,41 +62,70 @@ internal sealed class LeasePlay
         var wish = new Wish();
         var since = _world.Time.Now;
         member.Deliver(new LeaseWanted(session, wish));
-        Await();
+        Await(member, IsAnswered, () => OnAnswer(member, session, wish));
 
-        void Await()
+        bool IsAnswered()
         {
-            if (!member.IsAlive) _world.Time.After(_world.Soon(200), AskAgain);
-            else if (wish.IsAnswered) OnAnswer(member, session, wish);
-            else
-            {
-                Require(_world.Time.Now - since < LongestWait, $"{_world.NameOf(member.Id)} has had no answer for {LongestWait}");
-                _world.Time.After(Look, Await);
-            }
+            var waited = _world.Time.Now - (member.AwakeSince > since ? member.AwakeSince : since);
+            Require(wish.IsAnswered || waited < LongestWait, $"{_world.NameOf(member.Id)} has had no answer for {LongestWait}");
+            return wish.IsAnswered;
         }
+    }
+
+    // The user asks another member if this one dies meanwhile.
+    private void Await(SimulatedMember member, Func<bool> isDone, Action then)
+    {
+        if (!member.IsAlive) _world.Time.After(_world.Soon(200), AskAgain);
+        else if (_world.Time.Now >= member.AwakeSince && isDone()) then();
+        else _world.Time.After(Look, () => Await(member, isDone, then));
     }
 
     private void OnAnswer(SimulatedMember member, SessionId session, Wish wish)
     {
         if (wish.IsRefused)
         {
-            Refused++;
             _world.Time.After(_world.Soon(500), AskAgain);
             return;
         }
 
-        Granted++;
         if (IsMember(member)
             && _holders.FirstOrDefault(other => other.Session == session && IsMember(other.Member)) is { Member: { } holder })
             throw new BrokenPromiseException($"{_world.NameOf(member.Id)} and "
                 + $"{_world.NameOf(holder.Id)} hold {session} at {_world.Time.Now}");
         _holders.Add((member, session));
-        _world.Time.After(_world.Soon(300), () =>
+        var arrived = new TaskCompletionSource<IReadOnlyList<SessionToken>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        member.Deliver(new TokenRequest(wish.Written, arrived));
+        Await(member, () => arrived.Task.IsCompleted, () =>
         {
-            _holders.Remove((member, session));
-            member.Deliver(new LeaseUnwanted(wish, Written: null));
-            _world.Time.After(_world.Soon(300), AskAgain);
+            if (member.Board.Applied.Covers(wish.Written)) Use(member, session, wish);
+            else GiveBack(member, session, wish, written: null);
         });
+    }
+
+    private void Use(SimulatedMember member, SessionId session, Wish wish)
+    {
+        var read = Counters.Read(member, session);
+        var until = _world.Time.Now + _world.Soon(300);
+        if (_world.Time.Now < End - LongestWait && _world.Random.Next(40) == 0) StandStill(member);
+        Await(member, () => _world.Time.Now >= until, () =>
+        {
+            var commit = _counters.Raise(member, session, read);
+            Await(member, () => commit.IsCompleted, () => GiveBack(member, session, wish, commit.Result.Token));
+        });
+    }
+
+    // The others remove it meanwhile, and go on with the session. When it runs again, it writes what it had read.
+    private void StandStill(SimulatedMember member)
+    {
+        member.Pause(_world.Between(4000, 7000));
+        _plan.Down(_world.Nodes.Single(node => node.Life == member));
+    }
+
+    private void GiveBack(SimulatedMember member, SessionId session, Wish wish, SessionToken? written)
+    {
+        _holders.Remove((member, session));
+        member.Deliver(new LeaseUnwanted(wish, written is { } last ? new(new(last.Incarnation), last.Number) : null));
+        _world.Time.After(_world.Soon(300), AskAgain);
     }
 
     // One that was removed while it lives goes on with what it had until it knows: no majority acknowledges what it writes.
@@ -109,7 +142,10 @@ internal sealed class LeasePlay
 
         public bool IsRefused { get; private set; }
 
-        public void OnGranted(IReadOnlyList<StreamCursor> written) => IsAnswered = true;
+        public SessionToken[] Written { get; private set; } = [];
+
+        public void OnGranted(IReadOnlyList<StreamCursor> written) =>
+            (IsAnswered, Written) = (true, [.. written.Select(mark => new SessionToken(mark.Stream.Origin, mark.Number))]);
 
         public void OnRefused(LeaseRefusal reason) => IsAnswered = IsRefused = true;
     }

@@ -197,8 +197,8 @@ internal sealed class FaultPlan(SimulatedWorld world)
         OnCut();
     }
 
-    // Cut off from all others, and removed by them while it goes on for a while; the process lives and comes back.
-    private void Down(SimulatedNode node)
+    /// <summary>Cut off from all others, and removed by them while it goes on for a while; the process lives and comes back.</summary>
+    public void Down(SimulatedNode node)
     {
         if (world.Network.IsAnyCut || node.Life is not { IsAlive: true, IsDraining: false } life) return;
         if (!world.Cluster.IsMember(life.Id) || !world.Living.Any(other => other != life && other.MayServe) || !MayLoseSome()) return;
@@ -221,7 +221,9 @@ internal sealed class FaultPlan(SimulatedWorld world)
         world.Cluster.Down(life.Id);
         // Back soon, with everything, or so late that what ended elsewhere may be forgotten there.
         var isBackSoon = _random.Next(2) == 0;
-        world.Time.After(world.Soon(1500), () =>
+        var heardAfter = world.Soon(1200) + TimeSpan.FromTicks(Math.Max(0, (life.AwakeSince - world.Time.Now).Ticks));
+        world.Time.After(heardAfter, () => world.Cluster.Dismiss(life));
+        world.Time.After(heardAfter + world.Soon(300), () =>
         {
             if (life.IsAlive && !life.IsDraining) world.Return(node, life);
             if (isBackSoon) Heal();

@@ -64,6 +64,19 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
         Remove(lost);
     }
 
+    /// <summary>One that was removed hears of it. Its cluster ends, and says of one member after the other that it is gone.</summary>
+    public void Dismiss(SimulatedMember life)
+    {
+        life.BeforeDismissal = life.Board.Standing;
+        var left = life.BeforeDismissal.View.Others.ToList();
+        life.Deliver(new MembersChanged([.. left], IsMember: true));
+        while (left.Count > 0)
+        {
+            left.RemoveAt(world.Random.Next(left.Count));
+            life.Deliver(new MembersChanged([.. left], IsMember: true));
+        }
+    }
+
     /// <summary>A node leaves in good order.</summary>
     public void Leave(MemberId leaving) => WhenWhole(() =>
     {

@@ -61,6 +61,9 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
     /// <summary>The life that took along what this one held.</summary>
     public SimulatedMember? Next { get; set; }
 
+    /// <summary>What it knew before it heard that it was removed; <see langword="null"/> until then.</summary>
+    public Standing? BeforeDismissal { get; set; }
+
     /// <summary>The true time.</summary>
     public TimeSpan Now => _world.Time.Now;
 

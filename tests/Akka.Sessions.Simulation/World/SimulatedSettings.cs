@@ -22,6 +22,9 @@ internal static class SimulatedSettings
 
     public static SessionSettings Default { get; } = Read("");
 
+    /// <summary>A member that was removed brings its sessions along, however late it comes back.</summary>
+    public static SessionSettings WithLongRetention { get; } = Read("akka.sessions.tombstone-retention = 10 minutes");
+
     /// <summary>Each session is on so many members.</summary>
     public static SessionSettings WithCopies(int copies) => Read($"akka.sessions.copies = {copies}");
 

@@ -5,8 +5,8 @@ using System.Runtime.InteropServices;
 namespace Akka.Sessions.Holders;
 
 /// <summary>
-/// How far a node has come into the cluster. No view has exiting, down or removed nodes: those that leave have handed over before, and the
-/// others are lost.
+/// How far a node has come into the cluster. No view has exiting nodes, because they have handed over before. A node that is down keeps
+/// its standing until it is removed, and is unreachable.
 /// </summary>
 internal enum MemberStanding
 {
@@ -48,9 +48,10 @@ internal sealed class View
 
     /// <param name="self">This member. It is in the view even if the list leaves it out (a node sees itself before it is Up).</param>
     /// <param name="members">The members known now.</param>
-    public View(MemberId self, IEnumerable<ViewMember> members)
+    /// <param name="isOut">As <see cref="IsOut"/>.</param>
+    public View(MemberId self, IEnumerable<ViewMember> members, bool isOut = false)
     {
-        Self = self;
+        (Self, IsOut) = (self, isOut);
         _members = [.. members.Append(new(self, MemberStanding.Joining)).DistinctBy(m => m.Id).OrderBy(m => m.Id)];
         for (var i = 0; i < _members.Length; i++)
         {
@@ -63,6 +64,9 @@ internal sealed class View
     }
 
     public MemberId Self { get; }
+
+    /// <summary>This member has left, or is being removed. The others are those that it knew last.</summary>
+    public bool IsOut { get; }
 
     public ImmutableArray<ViewMember> Members => ImmutableCollectionsMarshal.AsImmutableArray(_members);
 

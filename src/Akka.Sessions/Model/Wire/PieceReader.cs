@@ -30,7 +30,8 @@ internal readonly struct PieceReader(int author)
         return new(SessionIdFormat.Read(access.Id, access.IdText), SessionState.AccessedAt(Time(baseMilliseconds, access.After)));
     }
 
-    private static SessionPiece Piece(SessionDelta delta, SessionState state) => new(Id(delta), state) { IdleFor = Idle(delta.IdleFor) };
+    private static SessionPiece Piece(SessionDelta delta, SessionState state) =>
+        new(Id(delta), state) { IdleFor = Idle(delta.IdleFor), IsLeased = delta.IsLeased };
 
     private static TimeSpan Idle(ulong milliseconds) => milliseconds <= SessionState.LongestTimeoutMilliseconds
         ? TimeSpan.FromMilliseconds(milliseconds)

@@ -26,6 +26,7 @@ internal readonly struct PieceWriter(int author)
     {
         var (bytes, text) = SessionIdFormat.Write(piece.Id);
         var delta = new SessionDelta { Id = bytes, IdText = text, Route = piece.Id.Route ?? "", Time = highest.Time };
+        delta.IsLeased = piece.IsLeased;
         if (piece.IdleFor > TimeSpan.Zero)
             delta.IdleFor = (ulong)Math.Min(piece.IdleFor.TotalMilliseconds, SessionState.LongestTimeoutMilliseconds);
         if (highest.IsSet && highest.Writer != author) delta.Writer = highest.Writer;

@@ -16,7 +16,7 @@ internal sealed class Returning(
         group.Node.Settings.Replication.AnnounceInterval,
         group.Node.Board.Former.Select(life => life.Contact).OfType<LastContact>());
 
-    private IEnumerator<SessionHandle>? _brought;
+    private IEnumerator<SessionPiece>? _brought;
     private int _broughtCount;
 
     // Since when the others may lack what was brought; null if it was nothing.
@@ -73,14 +73,16 @@ internal sealed class Returning(
     /// </summary>
     public static TimeSpan SurelyRemembered(SessionSettings settings) => settings.TombstoneRetention / 2;
 
-    private IEnumerable<SessionHandle> ToBring(IReadOnlyList<FormerLife> lives, Moment moment)
+    private IEnumerable<SessionPiece> ToBring(IReadOnlyList<FormerLife> lives, Moment moment)
     {
         var limit = SurelyRemembered(Settings);
         foreach (var life in lives)
         {
             var isWhole = life.MayReturnWhole(View, moment, limit);
             if (!isWhole && life.Sessions.LiveCount > 0) Log.LeftBehind(life.Sessions.LiveCount, limit, Settings.TombstoneRetention);
-            foreach (var handle in life.ToBring(isWhole)) yield return handle;
+            var unconfirmed = life.Sessions.Unconfirmed.BySession(life.Sessions);
+            foreach (var whole in life.ToBring(isWhole).Select(handle => handle.WholeAt(Moment.Uptime)))
+                yield return whole with { State = UnconfirmedWrites.SetBack(whole.State, unconfirmed[whole.Id]) };
         }
     }
 
@@ -90,7 +92,7 @@ internal sealed class Returning(
         var pieces = new List<SessionPiece>();
         while (pieces.Count < BroughtAtOnce && _brought!.MoveNext())
         {
-            if (_brought.Current.WholeAt(Moment.Uptime) is { State.IsEmpty: false } whole) pieces.Add(whole);
+            if (_brought.Current is { State.IsEmpty: false } whole) pieces.Add(whole);
         }
 
         if (pieces.Count == 0)

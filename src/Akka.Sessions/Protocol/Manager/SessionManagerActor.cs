@@ -158,6 +158,8 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
     private void OnClusterChanged(object change)
     {
         _members.On(change);
+        // Earlier events may still wait in the mailbox. But nobody will confirm anything any more.
+        if (_cluster.IsTerminated) _members.OnEnded();
         if (_members.MustSeeAll) _cluster.SendCurrentClusterState(_self);
         var now = _members.Now;
         _addresses.ForgetAllBut([.. now.Members.Select(member => member.Id)]);

@@ -20,6 +20,8 @@ internal sealed class BatchReceiver(
             return;
         }
 
+        // The leases of a member that is gone may have other holders by now, and these have not seen its last writes.
+        if (streams.IsDeparted(batch.Stream) && Decode(batch).Any(piece => piece.IsLeased)) return;
         switch (inbox.Take(batch with { WrittenAt = Moment.Uptime - batch.Age }, Now))
         {
             case BatchOutcome.InOrder ready:

@@ -75,7 +75,8 @@ internal sealed class CommitTracker(View view, Func<MemberId, long> cursorOf)
     private bool Decide(Waiting waiting, bool isLate)
     {
         var (number, commit, _, counted, isHeldHere) = waiting;
-        var count = LevelCount.Of(_view, counted, member => cursorOf(member) >= number, commit.ReachableOnly, isHeldHere);
+        // A member that is out doesn't reach the others because it is gone, and not because they are.
+        var count = LevelCount.Of(_view, counted, member => cursorOf(member) >= number, commit.ReachableOnly && !_view.IsOut, isHeldHere);
         // Where a holder is cut off, another member stands in for it. So each side of a cut may reach most of those that hold the session.
         var isOutvoted = commit.Level is CommitLevel.Majority && !Counted.Placement.IsEverywhere && !_view.HasMajority;
         var isSatisfied = !isOutvoted && count.Satisfies(commit.Level);

@@ -28,6 +28,13 @@ internal sealed class MemberCursors
     /// </summary>
     public long AcknowledgedByAll(StreamId stream, View view) => Range(stream, view).Lowest;
 
+    /// <summary>How far more than half of the full members of the view have the stream. Its origin has all of it.</summary>
+    public long AcknowledgedByMajority(StreamId stream, View view) => view.Members
+        .Where(member => member.CountsInMajority)
+        .Select(member => member.Id.Incarnation == stream.Origin ? long.MaxValue : Of(member.Id, stream))
+        .OrderDescending()
+        .ElementAtOrDefault(view.Majority - 1);
+
     /// <summary>The highest cursor of any member in the view.</summary>
     public long Furthest(StreamId stream, View view) => Range(stream, view).Highest;
 

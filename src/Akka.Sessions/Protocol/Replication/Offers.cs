@@ -42,6 +42,7 @@ internal sealed class Offers(MemberId self, int batchSize, IOffersPort port)
             }
 
             var number = Number(offer);
+            offer.Leased?.Number = number;
             if (offer.Commit is not { } commit || !(_isEnded || commit.Level is CommitLevel.None)) return;
             var counted = _counted;
             IReadOnlyList<MemberId> missing = counted.Placement.IsEverywhere ? [.. counted.For(commit), .. counted.Arriving] : counted.For(commit);

@@ -13,6 +13,7 @@ internal sealed class Reports(GroupSurroundings group, MemberStreams streams, Re
         var known = report.Streams.ToLookup(cursor => cursor.Stream == streams.Own || streams.InboxOf(cursor.Stream) is not null);
         streams.Cursors.Learn(report with { Streams = [.. known[true].Select(NoFurtherThanSent)] });
         streams.InboxOf(new StreamId(report.Member.Incarnation))?.Announced(report.LastNumber, Now);
+        ForgetConfirmed();
         publisher.OnAcknowledged(streams.Cursors.Of(report.Member, streams.Own));
         streams.Reported[report.Member] = (Now, streams.Reported.GetValueOrDefault(report.Member).Repairs);
         repairs.AskForWhatIsDue();
@@ -39,6 +40,7 @@ internal sealed class Reports(GroupSurroundings group, MemberStreams streams, Re
     {
         _toldSinceTick.Clear();
         streams.Release();
+        ForgetConfirmed();
         repairs.AskForWhatIsDue();
         var isAnyoneBehind = streams.Cursors.IsAnyoneBehind(View);
         var received = streams.Received;
@@ -52,6 +54,14 @@ internal sealed class Reports(GroupSurroundings group, MemberStreams streams, Re
     }
 
     public void AnnounceTo(MemberId member) => AnnounceTo(member, streams.Received);
+
+    // If the origin is gone, this member has stayed, and the next holder of a lease waits for all that it has of the stream.
+    private void ForgetConfirmed()
+    {
+        if (View.IsOut) return;
+        Sessions.Unconfirmed.Forget(
+            stream => streams.IsDeparted(stream) ? long.MaxValue : streams.Cursors.AcknowledgedByMajority(stream, View));
+    }
 
     // Nobody can have more of our batches than we have sent. A false claim would make everyone wait for batches that don't exist.
     private StreamCursor NoFurtherThanSent(StreamCursor reported) =>

@@ -111,6 +111,8 @@ internal sealed class ManagerBoard(MemberId self)
     /// <summary>Runs what takes too long for the manager's thread on another one.</summary>
     public Action<Action> RunAside { get; init; } = static work => work();
 
+    public HeldLeases Leases { get; } = new();
+
     public AppliedCursors Applied { get; } = new();
 
     public SessionCounters Counters { get; init; } = new();

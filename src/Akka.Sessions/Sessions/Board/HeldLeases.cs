@@ -1,0 +1,34 @@
+using System.Collections.Concurrent;
+
+namespace Akka.Sessions.Board;
+
+/// <summary>The leases that users have got in one life of this node, and have not given back. Any thread may read and write.</summary>
+internal sealed class HeldLeases
+{
+    private readonly ConcurrentDictionary<SessionId, object> _holders = new();
+    private HeldLeases[] _lost = [];
+
+    public void Add(SessionId id, object holder) => _holders[id] = holder;
+
+    public void Remove(SessionId id, object holder) => _holders.TryRemove(new(id, holder));
+
+    /// <summary>The leases of the former life were taken away, but their holders don't know that. To be called before any commit.</summary>
+    public void Follow(HeldLeases former) => _lost = [.. former._lost.Append(former).Where(life => !life._holders.IsEmpty)];
+
+    /// <summary>
+    /// Returns the request with <see cref="SessionRequest.IsLeased"/> set, if somebody here has the lease. That may be another user.
+    /// </summary>
+    /// <exception cref="SessionsStoppedException">Somebody here still works with a lease of the session that was taken away.</exception>
+    public SessionRequest Admit(SessionRequest request)
+    {
+        if (request is InvalidateRequest) return request;
+        foreach (var life in _lost)
+        {
+            if (life._holders.ContainsKey(request.Id))
+                throw new SessionsStoppedException($"The lease of session {request.Id} was lost when this node was removed from its "
+                    + "cluster, so nothing was committed. Dispose of the lease, and repeat the work.");
+        }
+
+        return _holders.ContainsKey(request.Id) ? request with { IsLeased = true } : request;
+    }
+}
