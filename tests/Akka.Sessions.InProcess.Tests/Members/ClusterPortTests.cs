@@ -154,6 +154,27 @@ public sealed class ClusterPortTests
     }
 
     [Fact]
+    public async Task Repeated_lines_and_undelivered_messages_cost_one_line_each_and_no_message_shows_its_content()
+    {
+        var log = new RecordedLog();
+        var system = Start(At(0), log);
+
+        for (var i = 0; i < 5; i++) system.Log.Warning("The same line.");
+        // Akka.NET begins to log them a moment after its start.
+        await Eventually.HoldsAsync("a dead letter", () =>
+        {
+            for (var i = 0; i < 2; i++) system.DeadLetters.Tell($"secret {i}");
+            return log.Says("was not delivered");
+        });
+        await system.Terminate();
+
+        Assert.True(log.Says("came 4 more times within a minute. The last one: The same line."), string.Join('\n', log.Lines));
+        Assert.Single(log.Lines, line => line.Contains("[3100] The same line.", StringComparison.Ordinal));
+        Assert.Single(log.Lines, line => line.Contains("[3100] Message [", StringComparison.Ordinal));
+        Assert.False(log.Says("secret"), string.Join('\n', log.Lines));
+    }
+
+    [Fact]
     public async Task A_message_that_names_a_type_of_NET_is_refused()
     {
         var system = (ExtendedActorSystem)Start(At(0));

@@ -25,7 +25,8 @@ internal sealed class HostLogger : ReceiveActor
     // each failed handshake, whose reason is already in the message before it.
     private const string HungUpBeforeTls = "Channel is closed";
     private const string Rejected = "Rejected incoming connection";
-    // Each message that is sent while a connection or the actor system ends gets a long line of its own.
+    // Each message that is sent while a connection or the actor system ends gets a line of its own. After these words comes its content,
+    // which may be the keys that the nodes share.
     private const string DeadLetter = "dead letters encountered";
 
     private readonly Dictionary<string, ILogger> _loggers = new(StringComparer.Ordinal);
@@ -56,7 +57,8 @@ internal sealed class HostLogger : ReceiveActor
         if (!_loggers.TryGetValue(category, out var logger)) _loggers[category] = logger = _factory.CreateLogger(category);
         var (level, text, cause) = (LevelOf(entry.LogLevel()), entry.Message?.ToString() ?? "", entry.Cause);
         if (_hasAutoDowning && text.StartsWith(UntrueOfAutoDowning, StringComparison.Ordinal)) return;
-        var subject = text.Contains(DeadLetter, StringComparison.Ordinal) ? DeadLetter : text;
+        var subject = text;
+        if (text.IndexOf(DeadLetter, StringComparison.Ordinal) is >= 0 and var at) (subject, text) = (DeadLetter, text[..at] + DeadLetter);
         if (IsOfTransport(category, cause))
         {
             if (cause is not null) subject = InnermostOf(cause).Message;
@@ -64,10 +66,14 @@ internal sealed class HostLogger : ReceiveActor
             if (!logger.IsEnabled(HostLogLevel.Debug)) (text, cause) = (InOneLine(text, cause), null);
         }
 
-        if (level > HostLogLevel.Debug && logger.IsEnabled(level) && !_repeated.IsFirst(subject, new(logger, level, Log.OfAkka, text)))
-            level = HostLogLevel.Debug;
+        var isCounted = level > HostLogLevel.Debug && logger.IsEnabled(level) && !ChangesMembers(text);
+        if (isCounted && !_repeated.IsFirst(subject, new(logger, level, Log.OfAkka, text))) level = HostLogLevel.Debug;
         if (logger.IsEnabled(level)) logger.WrittenByAkka(level, text, entry.LogSource ?? "", cause);
     }
+
+    // These lines name a member only by its address, so the same text may be about its next life.
+    private static bool ChangesMembers(string text) =>
+        text.Contains("] - Leader is ", StringComparison.Ordinal) || text.Contains("] - Marking ", StringComparison.Ordinal);
 
     // The end of a connection is no news: if a member cannot be reached, the cluster says so.
     private static bool IsNews(string text, Exception? cause, string reason) =>
