@@ -92,8 +92,8 @@ internal sealed class PlainSession(
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_isNewKey || _current.Session is not null) return;
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(timeouts.Network);
+        using var timeout = new CancellationTokenSource(timeouts.Network, timeouts.Clock);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var searches = new Task<SessionLookup>?[PlainKey.Lives];
         await SearchAsync(searches, patience.Token);
         Take(searches);
@@ -145,7 +145,7 @@ internal sealed class PlainSession(
     {
         var searches = new Task<SessionLookup>?[PlainKey.Lives];
         var search = SearchAsync(searches, CancellationToken.None);
-        await search.WaitAsync(timeouts.Network).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await search.WaitAsync(timeouts.Network, timeouts.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Take(searches);
         if (_isUncertain) sessions.Log.LookupUnanswered();
     }
@@ -160,7 +160,7 @@ internal sealed class PlainSession(
             searches[life] = search;
             Task answer = search;
             if (!answer.IsCompleted)
-                await answer.WaitAsync(Patience, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await answer.WaitAsync(Patience, timeouts.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (search is { IsCompletedSuccessfully: true, Result.Session: not null }) return;
         }
 
@@ -183,4 +183,4 @@ internal sealed class PlainSession(
 }
 
 /// <summary>The timeouts in <c>SessionOptions</c>: when an idle session ends, and how long loading it may take.</summary>
-internal readonly record struct PlainTimeouts(TimeSpan Idle, TimeSpan Network);
+internal readonly record struct PlainTimeouts(TimeSpan Idle, TimeSpan Network, TimeProvider Clock);

@@ -8,9 +8,9 @@ namespace Akka.Sessions.Web.Plain;
 /// Offers the same sessions through ASP.NET Core's own <c>UseSession()</c>, which has its own cookie and commits when the pipeline has
 /// ended. It can't return a receipt or change an id, so there is no <see cref="IReplicatedSessionFeature"/>.
 /// </summary>
-internal sealed class PlainSessionStore(WebSessions sessions) : ISessionStore
+internal sealed class PlainSessionStore(WebSessions sessions, TimeProvider clock) : ISessionStore
 {
     public ISession Create(
         string sessionKey, TimeSpan idleTimeout, TimeSpan ioTimeout, Func<bool> tryEstablishSession, bool isNewSessionKey)
-        => new PlainSession(sessions, new(sessionKey), new(idleTimeout, ioTimeout), tryEstablishSession, isNewSessionKey);
+        => new PlainSession(sessions, new(sessionKey), new(idleTimeout, ioTimeout, clock), tryEstablishSession, isNewSessionKey);
 }

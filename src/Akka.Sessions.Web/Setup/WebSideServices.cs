@@ -54,7 +54,7 @@ internal static class WebSideServices
         => services.Replace(ServiceDescriptor.Transient<ISessionStore>(static provider =>
         {
             provider.GetRequiredService<WebSideMarker>().Claim(WebSideMarker.PlainWay);
-            return new PlainSessionStore(provider.GetRequiredService<WebSessions>());
+            return new PlainSessionStore(provider.GetRequiredService<WebSessions>(), provider.GetRequiredService<TimeProvider>());
         }));
 
     // AkkaSessionsOptions derive from SessionsOptions. The manager reads the same instance, with what AddSessionManager configured.
