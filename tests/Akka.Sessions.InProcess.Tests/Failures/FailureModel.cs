@@ -25,9 +25,10 @@ internal static class FailureModel
         [
             "CommitLevelTests.The_survivor_of_two_nodes_does_not_wait_until_the_cluster_notices_the_death_of_the_other",
         ],
-        ["A request with an unknown id while a crashed node isn't removed yet"] =
+        ["A request with an unknown id after a crash"] =
         [
             "LookupTests.An_id_is_not_unknown_for_certain_while_a_member_that_may_know_it_is_unreachable",
+            "AwayNodesTests.An_id_is_not_unknown_for_certain_until_it_is_too_late_for_a_removed_node_to_bring_sessions",
         ],
         ["Both sides write to a session"] =
         [
@@ -60,6 +61,10 @@ internal static class FailureModel
             "SplitTests.Levels_count_the_other_side_and_fail_at_once_where_they_cannot_be_reached",
             "TomcatDefectTests.D9_a_commit_that_did_not_reach_its_level_says_so_and_whom_it_did_not_reach",
         ],
+        ["Two nodes lose each other, and both reach the others"] =
+        [
+            "DowningTests.Of_two_members_that_lose_each_other_and_reach_a_third_only_the_younger_is_removed",
+        ],
         ["An idle session during a cut"] =
         [
             "SplitTests.Expiry_waits_for_the_other_side_at_most_one_further_timeout",
@@ -72,6 +77,11 @@ internal static class FailureModel
         [
             "AskedMembersTests.A_member_that_stood_still_is_not_ready_until_another_answers",
             "CutOffTests.A_request_waits_until_those_who_may_have_its_session_are_back",
+            "LookupSeedsTests.No_lookup_gives_up_because_a_node_is_slow",
+        ],
+        ["A visitor writes on one side, and reads on the other"] =
+        [
+            "TokenWaitsTests.A_token_of_an_unreachable_member_is_waited_for_once_until_it_is_back",
         ],
         ["The connection between two nodes breaks, and both nodes live"] =
         [
@@ -81,6 +91,11 @@ internal static class FailureModel
         [
             "ReturnTests.A_node_that_was_cut_off_and_downed_comes_back_and_everyone_has_what_it_alone_wrote",
             "ReturnTests.Nodes_that_were_cut_off_together_come_back_with_what_one_acknowledged_to_the_other",
+        ],
+        ["A request names a session that only a removed node has"] =
+        [
+            "LookupSeedsTests.Sessions_of_removed_nodes_are_never_called_unknown_and_reach_every_reader",
+            "FewHoldersTests.Sessions_that_only_removed_nodes_have_come_back_with_them",
         ],
         ["A removed node returns later than that"] =
         [
@@ -94,6 +109,20 @@ internal static class FailureModel
         ["Two clusters of the application have started apart"] =
         [
             "ReunionTests.Clusters_that_were_founded_apart_become_one_and_the_greater_one_stays",
+        ],
+        ["Two requests write the same attribute at the same time"] =
+        [
+            "MergeLawTests.A_merge_holds_the_highest_stamp_of_both_unless_the_session_ended",
+        ],
+        ["An [unreplicated endpoint](requests.md#endpoints-and-paths) changes an attribute"] =
+        [
+            "DeferredTests.What_is_deferred_is_seen_here_alone_until_the_next_commit_here_sends_it",
+            "DeferredTests.A_later_commit_of_the_same_attribute_elsewhere_stays",
+        ],
+        ["A node misses more changes of another node than that one keeps (`akka.sessions.replication.retention`)"] =
+        [
+            "LostBatchesTests.What_its_origin_no_longer_keeps_it_may_have_only_as_a_guest",
+            "RemovedAgainTests.A_says_again_that_it_has_removed_it",
         ],
         ["The network is cut; list of nodes or `AutoDowning`"] =
         [

@@ -134,6 +134,21 @@ public sealed class ReturnTests
         Assert.Equal([B, C, D], compared.Order());
     }
 
+    [Fact]
+    public void A_holder_publishes_the_changes_and_ends_that_it_has_brought_because_guests_are_not_compared()
+    {
+        var member = new ManagerInMemory("copies = 2", NullLogger.Instance, former: Former(contactBefore: TimeSpan.FromMinutes(1)));
+        var other = new DigestMember(B);
+        foreach (var id in (SessionId[])[Ids.Live, Ids.Over]) other.Merge(new(id, Written("b")));
+        HoldOn(member, [B]);
+        member.Tick();
+
+        Answers.To(member, other);
+
+        Assert.Equal(["a"], Assert.Single(member.Offered, piece => piece.Id == Ids.Live).State.Attributes.LiveNames);
+        Assert.True(Assert.Single(member.Offered, piece => piece.Id == Ids.Over).State.IsEnded);
+    }
+
     // Held by A before: a session that was idle for 14 minutes a minute ago, and the end of another.
     private static FormerLife Former(TimeSpan contactBefore)
     {
