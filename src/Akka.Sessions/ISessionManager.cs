@@ -273,6 +273,12 @@ public sealed record SessionManagerStatus(
     /// </summary>
     public string? Awaited { get; init; }
 
+    /// <summary>
+    /// Nodes of the list that aren't in the cluster, each with the reason: those that don't answer or have sessions of their own, and all
+    /// of them while this node is alone. This node still serves requests. The texts are for people, and may change.
+    /// </summary>
+    public IReadOnlyList<string> Missing { get; init; } = [];
+
     /// <summary>How many of the <see cref="TransferShares"/> have arrived.</summary>
     public int TransferSharesIn { get; init; }
 

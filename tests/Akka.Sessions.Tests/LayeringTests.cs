@@ -13,7 +13,7 @@ public sealed partial class LayeringTests
     [
         "Members/ClusterMembers.cs",
         "Node/Keeping/CacheKeeper.cs",
-        "Node/Reunion/Knock.cs", "Node/Reunion/ReunionActor.cs",
+        "Node/Lifecycle/LifecycleActor.cs", "Node/Lifecycle/PortProbe.cs",
         "Protocol/Manager/ActorPorts.cs", "Protocol/Manager/SessionManagerActor.cs", "Protocol/Manager/SharedData.cs",
         "Protocol/Transport/Courier.cs", "Protocol/Transport/ManagerAddresses.cs", "Protocol/Transport/SessionMessageSerializer.cs",
         "Sessions/SessionActor.cs", "Sessions/SessionDispatcher.cs",

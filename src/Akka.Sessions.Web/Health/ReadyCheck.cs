@@ -5,12 +5,13 @@ namespace Akka.Sessions.Web.Health;
 
 /// <summary>
 /// Whether a load balancer may send requests here. If not, the description says what is missing. The node is only degraded if members are
-/// unreachable or behind, settings differ, the cache fails, the memory is full everywhere, or each node is alone: no other node would serve
+/// missing, unreachable or behind, settings differ, the cache fails, the memory is full everywhere, or each node is alone: no other node would serve
 /// better.
 /// </summary>
 internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) : IHealthCheck
 {
     private const string Alone = "alone";
+    private const string MissingNodes = "missing";
     private const string Unreachable = "unreachable";
     private const string Lagging = "lagging";
     private const string Cache = "cache";
@@ -38,6 +39,7 @@ internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) :
                 ", ", same.Select(there => $"{there.MemberValue} on {there.Member}").Prepend($"{same.First().Value} here")),
             StringComparer.Ordinal);
         if (status.Unreachable.Count > 0) data[Unreachable] = string.Join(", ", status.Unreachable);
+        if (status.Missing.Count > 0) data[MissingNodes] = string.Join("; ", status.Missing);
         if (status.Lagging.Count > 0) data[Lagging] = string.Join(", ", status.Lagging);
         if (status.IsCacheFailing) data[Cache] = "accepts no sessions";
         if (loneNodes.SharedAddress is { } address) data[Alone] = $"beside others at {address}";
@@ -49,6 +51,7 @@ internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) :
     private static IEnumerable<string> Amiss(SessionManagerStatus status, Dictionary<string, object> data)
     {
         if (data.TryGetValue(Unreachable, out var unreachable)) yield return $"Unreachable: {unreachable}.";
+        if (data.TryGetValue(MissingNodes, out var missing)) yield return $"Missing: {missing}.";
         if (data.TryGetValue(Lagging, out var lagging)) yield return $"Commits do not get through to or from {lagging}.";
         if (data.TryGetValue(Cache, out var cache)) yield return $"The cache {cache}.";
         if (data.TryGetValue(Alone, out var beside))

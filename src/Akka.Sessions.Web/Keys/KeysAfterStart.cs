@@ -9,10 +9,8 @@ namespace Akka.Sessions.Web.Keys;
 /// Reads Data Protection's keys when this node has joined its cluster. Data Protection itself reads them while the host starts. Then the
 /// host would not listen until the node has joined, and a supervisor that checks whether the process lives would end it.
 /// </summary>
-internal sealed class KeysAfterStart(IKeyRingProvider keys, ISessionManager manager, TimeProvider clock) : BackgroundService
+internal sealed class KeysAfterStart(IKeyRingProvider keys, Node.SessionManager manager) : BackgroundService
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
-
     public static void Register(IServiceCollection services)
     {
         for (var i = 0; i < services.Count; i++)
@@ -27,7 +25,7 @@ internal sealed class KeysAfterStart(IKeyRingProvider keys, ISessionManager mana
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        while (!manager.Status.IsUp) await Task.Delay(Pause, clock, stoppingToken);
+        await manager.WhenJoined.WaitAsync(stoppingToken);
         try
         {
             keys.GetCurrentKeyRing();

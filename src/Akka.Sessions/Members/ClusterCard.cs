@@ -29,15 +29,63 @@ internal sealed record ClusterCard(MemberId Member, string ContextName) : ISessi
     /// <summary>The sender still has sessions of an earlier life to bring along, which its cluster may lack.</summary>
     public bool IsBringing { get; init; }
 
+    /// <summary>The sender has all sessions of its cluster, and has waited for every node that may bring more.</summary>
+    public bool IsReady { get; init; }
+
+    /// <summary>The addresses of the members with sessions that the sender's cluster can reach.</summary>
+    public IReadOnlyList<string> Reachable { get; init; } = [];
+
+    /// <summary>Shows whether the sender belongs with the receiver; <see langword="null"/> from 4ea4c03 and earlier releases.</summary>
+    public ClusterEvidence? Evidence { get; init; }
+
     /// <summary>Its actor system is the application's own, so it can't go to another cluster by itself.</summary>
     public bool IsFixed { get; init; }
 
     /// <summary>The sender wants the receiver's card in return.</summary>
     public bool IsQuestion { get; init; }
 
+    /// <summary>Returns the card of a node that is in no cluster.</summary>
+    public static ClusterCard Of(MemberId self, SessionSettings settings) =>
+        new(self, settings.Context) { Application = settings.Application, IsContextChosen = settings.IsContextChosen, IsHeir = settings.IsHeir };
+
     /// <summary>Whether both belong to the same application, and so share their sessions.</summary>
     public bool IsOfApplicationOf(ClusterCard other) =>
         ContextName == other.ContextName
             && !SessionSettings.AreStrangers(
                 (Application, IsContextChosen, IsHeir), (other.Application, other.IsContextChosen, other.IsHeir));
+}
+
+/// <summary>
+/// Shows whether two nodes belong in one cluster. An address doesn't show that: the same image may run for two customers, and a container
+/// of one customer gets the address that a container of the other customer had a moment ago.
+/// </summary>
+/// <param name="Entries">The hosts and ports in the node's list, as they are configured.</param>
+/// <param name="Nodes">The addresses of the nodes that its list leads to now.</param>
+/// <param name="Past">Hashes of its own lives, and of the members that it has been in a cluster with. The latest come first.</param>
+internal sealed record ClusterEvidence(IReadOnlyList<string> Entries, IReadOnlyList<string> Nodes, IReadOnlyList<ulong> Past)
+{
+    /// <summary>The most items in each list of a card.</summary>
+    public const int MostItems = 128;
+
+    /// <summary>Some of <see cref="Nodes"/> were found behind a name, so a name server may have given old addresses.</summary>
+    public bool IsBehindName { get; init; }
+
+    /// <summary>The node with the lowest number starts the cluster; <see langword="null"/> if this node never does.</summary>
+    public int? FoundingOrder { get; init; }
+
+    public static ulong HashOf(MemberId member) => StableHash.Of(member.Address).Then((uint)member.Incarnation);
+
+    /// <summary>Whether the two nodes belong together. Both come to the same result.</summary>
+    public bool BelongsWith(string address, ClusterEvidence other, string otherAddress)
+    {
+        if (Past.Any(other.Past.Contains)) return true;
+        // The same name may lead to other nodes in each network. But two lists that differ share an entry only because somebody meant that.
+        var shared = Entries.Intersect(other.Entries, StringComparer.Ordinal).Count();
+        var isOneText = shared == Entries.Count && shared == other.Entries.Count;
+        if (shared > 0 && !(isOneText && IsBehindName && other.IsBehindName)) return true;
+        if (!Nodes.Contains(otherAddress, StringComparer.Ordinal) || !other.Nodes.Contains(address, StringComparer.Ordinal)) return false;
+        // Two containers may have swapped their addresses.
+        return !(IsBehindName && other.IsBehindName)
+            || Nodes.Intersect(other.Nodes, StringComparer.Ordinal).Count() * 2 > Math.Min(Nodes.Count, other.Nodes.Count);
+    }
 }

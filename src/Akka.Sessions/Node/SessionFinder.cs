@@ -6,8 +6,6 @@ internal static class SessionFinder
     /// <summary>How long to wait for a node to join. It usually takes a few seconds.</summary>
     public static readonly TimeSpan ToJoin = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
-
     /// <param name="node">Where to look first.</param>
     /// <param name="id">The session.</param>
     /// <param name="tokens">Commits that the result must show.</param>
@@ -36,12 +34,12 @@ internal static class SessionFinder
     {
         using var span = SessionActivities.Load();
         var denied = isCurrent ? [] : await node.WaitForAsync(tokens!, cancellationToken);
-        SessionLookup found;
-        for (; ; await Task.Delay(Pause, node.Clock, cancellationToken))
+        var (isJoining, carriesTokens) = (IsJoining(node), tokens is { Count: > 0 });
+        var found = await FindAnywhereAsync(node, id, carriesTokens, enough, cancellationToken);
+        if (isJoining && found is { IsCertain: false, Session: null })
         {
-            var isJoining = IsJoining(node);
-            found = await FindAnywhereAsync(node, id, tokens is { Count: > 0 }, enough, cancellationToken);
-            if (!isJoining || found is { IsCertain: true } or { Session: not null }) break;
+            await WaitToJoinAsync(node, cancellationToken);
+            found = await FindAnywhereAsync(node, id, carriesTokens, enough, cancellationToken);
         }
 
         span.Concluded(found);
@@ -51,17 +49,22 @@ internal static class SessionFinder
     /// <summary>Waits until a node that has just started has all sessions, but no longer than for it to join.</summary>
     public static async ValueTask WaitToJoinAsync(SessionNode node, CancellationToken cancellationToken)
     {
-        while (IsJoining(node)) await Task.Delay(Pause, node.Clock, cancellationToken).ConfigureAwait(false);
+        if (node.Board.WhenJoined.IsCompleted || TimeToJoin(node) is not { Ticks: > 0 } left) return;
+        Task joined = Task.WhenAny(node.Board.WhenJoined, node.WhenEnded);
+        await joined.WaitAsync(left, node.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     // A node that has just started knows nobody to ask. If it went on without the session, the visitor would get another one for good.
-    private static bool IsJoining(SessionNode node) => !node.Board.Standing.IsTransferred && IsStarting(node);
+    private static bool IsJoining(SessionNode node) => !node.Board.WhenJoined.IsCompleted && IsStarting(node);
+
+    private static bool IsStarting(SessionNode node) => TimeToJoin(node) > TimeSpan.Zero;
 
     // Counted from its start, so that no request waits anew.
-    private static bool IsStarting(SessionNode node)
+    private static TimeSpan TimeToJoin(SessionNode node)
     {
-        var patience = node.Settings.Lookup.Limits.Timeout;
-        return !node.IsStopped && node.Clock.GetElapsedTime(node.Board.Began) < (patience > ToJoin ? patience : ToJoin);
+        var timeout = node.Settings.Lookup.Limits.Timeout;
+        return node.IsStopped ? TimeSpan.Zero : (timeout > ToJoin ? timeout : ToJoin) - node.Clock.GetElapsedTime(node.Board.Began);
     }
 
     private static async ValueTask<SessionLookup> FindAnywhereAsync(
@@ -139,7 +142,7 @@ internal static class SessionFinder
     {
         found = new(null, null, IsCertain: true);
         return node is { Keeper: null, IsStopped: false, Board: { IsExpecting: false, Standing: { IsReady: true, View.Members.Length: 1 } } }
-            && !node.Board.IsAnyNodeAway && !node.Board.Sessions.TryGet(id, out _);
+            && node.Board is { IsAnyNodeAway: false, MayLackSessions: false } && !node.Board.Sessions.TryGet(id, out _);
     }
 
     private static bool MayBeEnding(SessionNode node, SessionHandle handle, int votes = 0) =>

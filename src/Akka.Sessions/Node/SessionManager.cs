@@ -17,9 +17,10 @@ internal sealed class SessionManager : ISessionManager
 
     private readonly SessionSubscriptions _subscriptions = new();
     private readonly Queue<Action<SessionNode>> _atStart = new();
+    private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _bytesAtStart;
     private volatile SessionNode? _node;
-    private volatile bool _isKept;
+    private volatile bool _willRestart;
 
     public SessionManagerStatus Status
     {
@@ -34,9 +35,10 @@ internal sealed class SessionManager : ISessionManager
                 [.. standing.View.Members.Where(member => !member.IsReachable).Select(member => member.Id)],
                 node.Self)
             {
-                IsAlive = node.IsAlive || _isKept,
+                IsAlive = node.IsAlive || WillRestart,
                 Lagging = [.. lagging.Select(peer => peer.Member)],
                 Awaited = node.Board.Awaited,
+                Missing = node.Board.Missing,
                 TransferSharesIn = standing.Transfer.SharesIn,
                 TransferShares = standing.Transfer.Shares,
                 Differences = standing.Differences,
@@ -72,15 +74,19 @@ internal sealed class SessionManager : ISessionManager
     /// <summary>The node in its present life; null before the first one.</summary>
     public SessionNode? Current => _node;
 
+    /// <summary>Another life of the node will follow when the present one ends.</summary>
+    public bool WillRestart { get => _willRestart; set => _willRestart = value; }
+
+    /// <summary>Completes when the node has joined its cluster for the first time, and has all sessions.</summary>
+    public Task WhenJoined => _joined.Task;
+
     /// <param name="node">The node to work with from now on.</param>
-    /// <param name="isKept">Another node will follow when this one ends.</param>
-    public void Open(SessionNode node, bool isKept = false)
+    public void Open(SessionNode node)
     {
         node.Events.Open(_subscriptions);
         if (Cache is not null) node.KeepIn(Cache);
         Keys.Open(node);
         node.Board.Sessions.EntryWritten = EntryWritten;
-        _isKept = isKept;
         var isBack = _node is not null;
         if (_node is { } former) node.Board.Leases.Follow(former.Board.Leases);
         lock (_atStart)
@@ -89,6 +95,7 @@ internal sealed class SessionManager : ISessionManager
             _node = node;
         }
 
+        _ = node.Board.WhenJoined.ContinueWith(_ => _joined.TrySetResult(), TaskScheduler.Default);
         if (isBack) EntryWritten?.Invoke(null);
     }
 
@@ -108,9 +115,6 @@ internal sealed class SessionManager : ISessionManager
             return true;
         }
     }
-
-    /// <summary>No other node will follow when the present one has ended.</summary>
-    public void GiveUp() => _isKept = false;
 
     public IDisposable Subscribe<TEvent>(Func<TEvent, ValueTask> handler)
         where TEvent : SessionEvent

@@ -24,7 +24,7 @@ internal sealed class SessionNode
     {
         (_system, _surroundings, Events, Actor) = (system, surroundings, events, actor);
         _shutdown = CoordinatedShutdown.Get(system);
-        ClusterSettings = Cluster.Cluster.Get(system).Settings;
+        AkkaCluster = Cluster.Cluster.Get(system);
         Keys = new(system, new GSetKey<string>($"akka-sessions/{Settings.Context}/keys"), GSet<string>.Empty);
     }
 
@@ -32,7 +32,9 @@ internal sealed class SessionNode
 
     public ILogger Log => _surroundings.Log;
 
-    public ClusterSettings ClusterSettings { get; }
+    public Cluster.Cluster AkkaCluster { get; }
+
+    public ClusterSettings ClusterSettings => AkkaCluster.Settings;
 
     public SessionSettings Settings => _surroundings.Settings;
 
@@ -68,17 +70,17 @@ internal sealed class SessionNode
     /// <summary>Completes when this life is over: it was removed from the cluster unasked, or its actor system has ended.</summary>
     public Task WhenEnded => _ended.Task;
 
-    /// <summary>
-    /// Whether this life ended though nobody asked for that: the node was downed, was never let in, or failed a TLS handshake. An end that
-    /// somebody asked for has exit code 0.
-    /// </summary>
-    public bool WasLost => _shutdown.ShutdownReason is { } reason ? reason.ExitCode != 0 : _isRemoved;
+    /// <summary>What has ended this life. An end that somebody asked for has exit code 0.</summary>
+    public EndCause EndCause => _shutdown.ShutdownReason switch
+    {
+        null => _isRemoved ? EndCause.Removed : EndCause.Terminated,
+        CoordinatedShutdown.ClusterDowningReason => EndCause.Removed,
+        CoordinatedShutdown.ClusterLeavingReason => EndCause.Left,
+        var reason => reason.ExitCode == 0 ? EndCause.Terminated : EndCause.Failed,
+    };
 
     /// <summary>Why this life ended, for the log.</summary>
     public string EndReason => ReasonOf(_shutdown);
-
-    /// <summary>Somebody asked this node to leave the cluster, so it must not come back by itself.</summary>
-    public bool HasLeft => _shutdown.ShutdownReason is CoordinatedShutdown.ClusterLeavingReason;
 
     /// <summary>What the next life of this node takes over. Only to be read when this one has ended.</summary>
     public NodeLegacy Legacy => new(Counters, [.. Board.Former, new FormerLife(Board.Sessions, Board.Contact)], Board.IsDrained);
@@ -91,7 +93,8 @@ internal sealed class SessionNode
         ILoggerFactory loggers,
         int protocolVersion = ProtocolVersion.Current,
         NodeLegacy? legacy = null,
-        KeyComparison? keys = null)
+        KeyComparison? keys = null,
+        IReadOnlyList<string>? listed = null)
     {
         var counters = legacy?.Counters ?? new SessionCounters();
         SystemRequirements.Meet(system, settings, () => counters.Count(Figure.RefusedMessages));
@@ -103,12 +106,13 @@ internal sealed class SessionNode
         {
             Counters = counters, Began = clock.GetTimestamp(),
             Watch = events,
+            Awaited = listed is null ? null : "the node looks for its cluster",
             Former = legacy?.Lives ?? [],
             StandingChanged = new TransferSpan(self).OnStanding,
             IsDrained = legacy is { IsDrained: true }, Sessions = { Room = { Heap = new ProcessHeap() } },
             RunAside = static work => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false),
         };
-        var seedNodes = string.Join(", ", Cluster.Cluster.Get(system).Settings.SeedNodes);
+        var seedNodes = string.Join(", ", listed ?? []);
         var surroundings = new ManagerSurroundings(self, protocolVersion, settings, board, clock, log, RandomNumber, seedNodes)
         {
             Shown = keys?.Shown ?? [],
@@ -209,9 +213,8 @@ internal sealed class SessionNode
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
         _isStopped = true;
-        var cluster = Cluster.Cluster.Get(_system);
-        if (cluster.SelfMember.Status is MemberStatus.Removed or MemberStatus.Down) return;
-        await cluster.LeaveAsync(cancellationToken);
+        if (AkkaCluster.SelfMember.Status is MemberStatus.Removed or MemberStatus.Down) return;
+        await AkkaCluster.LeaveAsync(cancellationToken);
     }
 
     /// <summary>Stops the cache's keeper and the actors. If the actor system ends anyway, the actors end with it.</summary>
@@ -291,9 +294,3 @@ internal sealed class SessionNode
     private static long RandomNumber() =>
         RandomNumberGenerator.GetInt32(int.MaxValue) * (long)int.MaxValue + RandomNumberGenerator.GetInt32(int.MaxValue);
 }
-
-/// <summary>What one life of this node leaves to the next one in the same process.</summary>
-/// <param name="Counters">The counters, which go on counting.</param>
-/// <param name="Lives">What this node had in its lives so far, the earliest life first.</param>
-/// <param name="IsDrained">Somebody has drained this node, and has not resumed it.</param>
-internal sealed record NodeLegacy(SessionCounters Counters, IReadOnlyList<FormerLife> Lives, bool IsDrained);

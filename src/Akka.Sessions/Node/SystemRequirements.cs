@@ -14,18 +14,19 @@ internal static class SystemRequirements
     /// </summary>
     public static void Meet(ActorSystem system, SessionSettings settings, Action onRefused)
     {
-        RequireCluster(system);
+        _ = ClusterOf(system);
         RequireReferences(system);
         RequireRoles(system, settings);
         RequireFrames(system, settings);
         SessionMessageSerializer.Register(system, onRefused);
     }
 
-    private static void RequireCluster(ActorSystem system)
+    /// <exception cref="SessionSettingsException">The actor system has no cluster.</exception>
+    public static Cluster.Cluster ClusterOf(ActorSystem system)
     {
         try
         {
-            _ = Cluster.Cluster.Get(system);
+            return Cluster.Cluster.Get(system);
         }
         catch (ConfigurationException e)
         {

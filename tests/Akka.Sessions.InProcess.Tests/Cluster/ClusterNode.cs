@@ -8,21 +8,21 @@ namespace Akka.Sessions.InProcess.Tests.Cluster;
 /// </summary>
 internal sealed class ClusterNode : IAsyncDisposable
 {
-    private readonly OwnSystem _own;
+    private readonly NodeRunner _runner;
     private readonly ILoggerFactory _loggers;
 
-    private ClusterNode(OwnSystem own, SessionManager manager, RecordedLog log, ILoggerFactory loggers)
+    private ClusterNode(NodeRunner runner, SessionManager manager, RecordedLog log, ILoggerFactory loggers)
     {
-        _own = own;
+        _runner = runner;
         Log = log;
         _loggers = loggers;
         Manager = manager;
         Keys = manager.Keys;
     }
 
-    public ActorSystem System => _own.System;
+    public ActorSystem System => _runner.System;
 
-    public SessionNode Sessions => _own.Node;
+    public SessionNode Sessions => _runner.Node;
 
     public RecordedLog Log { get; }
 
@@ -42,16 +42,17 @@ internal sealed class ClusterNode : IAsyncDisposable
         var config = NodeConfig.Read(options, Environment.CurrentDirectory);
         var manager = new SessionManager { Cache = cache };
         var settings = SessionSettingsReader.Read(config, options) with { Application = application };
-        var own = new OwnSystem(options.SystemName, config, settings, manager, clock, loggers, protocolVersion);
-        own.Start();
-        if (!returns) _ = own.StopReturningAsync();
-        return new(own, manager, log, loggers);
+        var source = new OwnSystem(options.SystemName, config, loggers);
+        var plan = new NodePlan(source, settings, returns ? Recovery.NewActorSystem : Recovery.None) { ProtocolVersion = protocolVersion };
+        var runner = new NodeRunner(plan, manager, clock, loggers);
+        runner.Start();
+        return new(runner, manager, log, loggers);
     }
 
     /// <summary>As if the process were killed: nothing is said to anyone, nothing is handed over.</summary>
     public async Task CrashAsync()
     {
-        await _own.StopReturningAsync();
+        await _runner.StopRestartingAsync();
         ((ExtendedActorSystem)System).Abort();
         await System.WhenTerminated;
         _loggers.Dispose();
@@ -60,16 +61,14 @@ internal sealed class ClusterNode : IAsyncDisposable
     /// <summary>As the host does it: drained, out of the cluster, ended.</summary>
     public async Task LeaveAsync(TimeSpan patience)
     {
-        await _own.StopReturningAsync();
-        using var departure = new Departure(System, Sessions, patience, Sessions.Clock, _loggers.CreateLogger("Akka.Sessions"));
-        await departure.DrainAsync(CancellationToken.None);
-        await departure.LeaveAsync(served: Task.CompletedTask);
+        await _runner.DrainAsync(patience, CancellationToken.None);
+        await _runner.LeaveAsync(served: Task.CompletedTask)!;
         _loggers.Dispose();
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _own.StopReturningAsync();
+        await _runner.StopRestartingAsync();
         if (!System.WhenTerminated.IsCompleted) await CrashAsync();
     }
 }

@@ -106,6 +106,11 @@ internal static class FailureModel
         [
             "DowningTests.The_smaller_side_ends_and_takes_with_it_what_it_alone_had",
         ],
+        ["A node starts, and no node with sessions answers"] =
+        [
+            "JoinRulesTests.Even_the_first_node_waits_long_if_half_of_the_nodes_are_silent_and_says_for_whom",
+            "ReadinessRulesTests.A_node_that_is_alone_waits_for_each_node_of_its_list_and_then_names_it_as_missing",
+        ],
         ["Two clusters of the application have started apart"] =
         [
             "ReunionTests.Clusters_that_were_founded_apart_become_one_and_the_greater_one_stays",

@@ -127,7 +127,7 @@ public sealed class LostSystemTests : IDisposable
     /// <summary>The system's time, but that the pauses between two attempts are short.</summary>
     private sealed class ShortPauses : TimeProvider
     {
-        private static readonly TimeSpan[] Pauses = [.. Enumerable.Range(1, ReturnDelays.Attempts).Select(ReturnDelays.After)];
+        private static readonly TimeSpan[] Pauses = [.. Enumerable.Range(1, NodeLifecycle.Attempts).Select(NodeLifecycle.DelayAfter)];
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
             base.CreateTimer(callback, state, Pauses.Contains(dueTime) ? TimeSpan.FromMilliseconds(10) : dueTime, period);

@@ -44,7 +44,7 @@ public sealed class RenamedTests : IAsyncLifetime
         var id = await old.CreateAsync("user", "ann");
 
         var renamed = Start(1, "127.0.0.1", "Store-Production");
-        await Eventually.HoldsAsync("it says why", () => renamed.Log.Says("[2203]"));
+        await Eventually.HoldsAsync("it says why", () => renamed.Log.Says("Not ready: the node at") && renamed.Log.Says("set AkkaSessions:SystemName"));
 
         Assert.False(renamed.IsReady);
         Assert.Contains("SystemName to \"Shop-Production\"", renamed.Manager.Status.Awaited, StringComparison.Ordinal);

@@ -53,6 +53,23 @@ public sealed class OneNameTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Two_customers_stay_apart_while_a_name_server_gives_one_the_address_of_the_other()
+    {
+        var names = new Names { ["shop.a"] = "127.0.0.2 127.0.0.3", ["shop.b"] = "127.0.0.3" };
+        await StartAsync("shop.b", names);
+        await Eventually.TrueAsync(() => StatusOf(_apps[0]).IsReady);
+        var id = await CreateAsync(_apps[0]);
+
+        await StartAsync("shop.a", names);
+        await Eventually.TrueAsync(() => StatusOf(_apps[1]).Awaited?.Contains("has another list of nodes", StringComparison.Ordinal) is true);
+        names["shop.a"] = "127.0.0.2";
+        await Eventually.TrueAsync(() => StatusOf(_apps[1]).IsReady);
+
+        Assert.All(_apps, app => Assert.Single(StatusOf(app).Members));
+        Assert.Null((await _apps[1].Services.GetRequiredService<ISessionManager>().FindAsync(id)).Session);
+    }
+
+    [Fact]
     public async Task A_name_that_leads_nowhere_yet_is_waited_for()
     {
         var (names, log) = (new Names(), new LogLines());

@@ -10,7 +10,7 @@ namespace Akka.Sessions.Hosting;
 /// </summary>
 internal sealed class Departure : IDisposable
 {
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly ActorSystem _system;
@@ -20,12 +20,12 @@ internal sealed class Departure : IDisposable
     private readonly ILogger _log;
     private readonly CancellationTokenSource _mustLeave;
 
-    /// <summary>The host's patience is how long all its services together may take to stop.</summary>
-    public Departure(ActorSystem system, SessionNode node, TimeSpan hostPatience, TimeProvider clock, ILogger log)
+    /// <summary>The host's timeout is how long all its services together may take to stop.</summary>
+    public Departure(ActorSystem system, SessionNode node, TimeSpan hostTimeout, TimeProvider clock, ILogger log)
     {
         (_system, _node, _clock, _log) = (system, node, clock, log);
         _cluster = Cluster.Cluster.Get(system);
-        _mustLeave = new(LeaveAfter(hostPatience, node.Settings.DrainTimeout), clock);
+        _mustLeave = new(LeaveAfter(hostTimeout, node.Settings.DrainTimeout), clock);
     }
 
     /// <summary>The node has no seed nodes, so no other one has to agree when it leaves, which would take a second.</summary>
@@ -34,11 +34,11 @@ internal sealed class Departure : IDisposable
     /// <summary>
     /// Returns when the node leaves at the latest: for that, it keeps a third of the host's time, but no more than the drain timeout.
     /// </summary>
-    public static TimeSpan LeaveAfter(TimeSpan hostPatience, TimeSpan drainTimeout)
+    public static TimeSpan LeaveAfter(TimeSpan hostTimeout, TimeSpan drainTimeout)
     {
-        if (hostPatience == Timeout.InfiniteTimeSpan) return hostPatience;
-        var kept = hostPatience / 3;
-        return hostPatience - (kept < drainTimeout ? kept : drainTimeout);
+        if (hostTimeout == Timeout.InfiniteTimeSpan) return hostTimeout;
+        var kept = hostTimeout / 3;
+        return hostTimeout - (kept < drainTimeout ? kept : drainTimeout);
     }
 
     /// <summary>Requests are served meanwhile.</summary>
@@ -68,9 +68,10 @@ internal sealed class Departure : IDisposable
     private async Task HandOverAsync(CancellationToken cancellationToken)
     {
         if (_node.IsStopped) return;
-        using var patience = Patience(cancellationToken);
-        var kept = _node.Keeper?.WriteAllAsync(patience.Token);
-        if (!await IsDoneAsync(_node.HandOverAsync(patience.Token))) _log.NotHandedOver(_node.Settings.DrainTimeout);
+        using var timeout = new CancellationTokenSource(_node.Settings.DrainTimeout, _clock);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        var kept = _node.Keeper?.WriteAllAsync(deadline.Token);
+        if (!await IsDoneAsync(_node.HandOverAsync(deadline.Token))) _log.NotHandedOver(_node.Settings.DrainTimeout);
         if (kept is not null) await kept;
     }
 
@@ -91,8 +92,8 @@ internal sealed class Departure : IDisposable
             return;
         }
 
-        using var patience = Patience(CancellationToken.None);
-        if (!await IsDoneAsync(_node.LeaveAsync(patience.Token))) _log.NotLeft(_node.Settings.DrainTimeout);
+        using var deadline = new CancellationTokenSource(_node.Settings.DrainTimeout, _clock);
+        if (!await IsDoneAsync(_node.LeaveAsync(deadline.Token))) _log.NotLeft(_node.Settings.DrainTimeout);
     }
 
     private IEnumerable<Member> Others => _cluster.State.Members.Where(
@@ -110,19 +111,12 @@ internal sealed class Departure : IDisposable
         var there = _system.ActorSelection(new RootActorPath(member.Address) / "system" / "cluster" / "heartbeatReceiver");
         try
         {
-            return await there.Ask<ActorIdentity>(new Identify(null), AnswerPatience) is { Subject: not null };
+            return await there.Ask<ActorIdentity>(new Identify(null), AnswerTimeout) is { Subject: not null };
         }
         catch (AskTimeoutException)
         {
             return false;
         }
-    }
-
-    private CancellationTokenSource Patience(CancellationToken cancellationToken)
-    {
-        var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(_node.Settings.DrainTimeout);
-        return patience;
     }
 
     /// <summary>

@@ -21,6 +21,8 @@ internal sealed class HostLogger : ReceiveActor
     // A warning about akka.cluster.auto-down-unreachable-after, which says that keep-majority is used instead. With AutoDowning, which
     // two-nodes.conf sets, that is wrong.
     private const string UntrueOfAutoDowning = "The `auto-down-unreachable-after` feature has been deprecated";
+    // The life cycle joins the cluster, so Akka.NET has no seed nodes.
+    private const string UntrueOfJoining = "manual cluster join required";
     // Nodes check whether others are there before they send anything, and close that connection before TLS has begun. "Rejected" follows
     // each failed handshake, whose reason is already in the message before it.
     private const string HungUpBeforeTls = "Channel is closed";
@@ -57,6 +59,7 @@ internal sealed class HostLogger : ReceiveActor
         if (!_loggers.TryGetValue(category, out var logger)) _loggers[category] = logger = _factory.CreateLogger(category);
         var (level, text, cause) = (LevelOf(entry.LogLevel()), entry.Message?.ToString() ?? "", entry.Cause);
         if (_hasAutoDowning && text.StartsWith(UntrueOfAutoDowning, StringComparison.Ordinal)) return;
+        if (text.EndsWith(UntrueOfJoining, StringComparison.Ordinal)) return;
         var subject = text;
         if (text.IndexOf(DeadLetter, StringComparison.Ordinal) is >= 0 and var at) (subject, text) = (DeadLetter, text[..at] + DeadLetter);
         if (IsOfTransport(category, cause))

@@ -43,6 +43,9 @@ internal sealed class ListedPlaces
     /// <summary>HOCON has seed nodes, which count instead of the list.</summary>
     public bool IsOverridden => _said.HasSeedNodes;
 
+    /// <summary>The hosts and ports of the list.</summary>
+    public IReadOnlyList<string> Entries => [.. _list.Select(node => node.ToString())];
+
     /// <summary>Whether the addresses of the nodes may change, since the list has names.</summary>
     public bool MayChange => !IsOverridden && _list.Any(node => !node.IsIp);
 

@@ -89,13 +89,6 @@ internal sealed class PlaceChoice(
         return place;
     }
 
-    /// <summary>Returns what finds the nodes of the list again for the application's actor system; null if their addresses never change.</summary>
-    /// <param name="self">The address of this node.</param>
-    /// <param name="nodes">The nodes that were found before. They count while the list does not lead to this node.</param>
-    public Func<Task<IReadOnlyList<string>>>? LookFrom(Address self, IReadOnlyList<string> nodes) => List is { MayChange: true } list
-        ? async () => nodes = await list.FindAgainAsync(self) is { IsElsewhere: false, Nodes: { } found } ? found : nodes
-        : null;
-
     /// <summary>Logs why this node has no company, if that may be a mistake.</summary>
     /// <param name="place">Its place.</param>
     /// <param name="node">The node.</param>

@@ -26,37 +26,36 @@ internal sealed class SessionSystem(
     ILoggerFactory loggers)
     : IHostedLifecycleService, IAsyncDisposable
 {
-    private static readonly string[] PhasesBeforeLeaving =
-    [
-        CoordinatedShutdown.PhaseBeforeServiceUnbind, CoordinatedShutdown.PhaseServiceUnbind, CoordinatedShutdown.PhaseServiceRequestsDone,
-        CoordinatedShutdown.PhaseServiceStop, CoordinatedShutdown.PhaseBeforeClusterShutdown,
-    ];
-
     private readonly ILogger _log = loggers.CreateLogger("Akka.Sessions");
-    private OwnSystem? _own;
     private readonly TaskCompletionSource _served = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private (ActorSystem System, SessionNode Node)? _applications;
+    private NodeRunner? _runner;
+    private NodePlan? _plan;
     private StopSignals? _signals;
-    private Departure? _departure;
     private Task? _leaving;
-    private volatile bool _isStopping;
-    private bool _isApart;
 
-    /// <summary>The actor system of the present life; null if it is the application's own.</summary>
-    public ActorSystem? System => _own?.System;
+    /// <summary>The actor system of the present life; null before the host starts.</summary>
+    public ActorSystem? System => _runner?.System;
 
-    private TimeSpan HostPatience => services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout;
-
-    private SessionNode? Node => _own?.Node ?? _applications?.Node;
+    private TimeSpan HostTimeout => services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout;
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        var keys = new KeyComparison(services.GetService<ISharedKeys>(), _log);
         // Not injected by the constructor: what encrypts the cache's entries may need the manager first.
         if (!places.Start.IsByTool) manager.Cache = services.GetService<ISessionCache>();
-        if (!places.Start.IsByTool && GivenSystem() is { } given) await StartOnAsync(given, keys);
-        else await StartOwnAsync(keys, cancellationToken);
-        _ = new SessionMeter(meters, () => Node!.Board);
+        var plan = !places.Start.IsByTool && GivenSystem() is { } given ? await PlanOnAsync(given) : await PlanOwnAsync(cancellationToken);
+        var runner = new NodeRunner(plan with { Keys = new(services.GetService<ISharedKeys>(), _log) }, manager, clock, loggers);
+        runner.Start();
+        (_plan, _runner) = (plan, runner);
+        if (plan.Place is { } place) places.LogLoneliness(place with { Nodes = place.Nodes ?? plan.Source.SeedNodes }, runner.Node);
+        if (plan.Source is BorrowedSystem borrowed)
+        {
+            _signals = StopSignals.For(runner.System, lifetime);
+            if (services.GetService<StopWebServer>() is { } stopServer)
+                borrowed.EndAfterRequests(runner, stopServer, _served.Task, Departure.LeaveAfter(HostTimeout, plan.Settings.DrainTimeout));
+        }
+
+        if (plan.Settings.StopHostWhenDowned) _ = StopHostAfterAsync(runner.WhenFailed);
+        _ = new SessionMeter(meters, () => runner.Node.Board);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -66,11 +65,8 @@ internal sealed class SessionSystem(
     /// <summary>Runs before the web server stops, so requests are still served.</summary>
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        _isStopping = true;
-        if (_own is not null) await _own.StopReturningAsync();
-        if (Node is not { } node) return;
-        _departure = new(_own?.System ?? _applications!.Value.System, node, HostPatience, clock, _log) { IsAlone = _own is { IsAlone: true } };
-        await _departure.DrainAsync(cancellationToken);
+        if (_runner is null) return;
+        await _runner.DrainAsync(HostTimeout, cancellationToken);
         LeaveWhenServed();
     }
 
@@ -82,61 +78,21 @@ internal sealed class SessionSystem(
         _served.TrySetResult();
         LeaveWhenServed();
         if (_leaving is not null) await Departure.IsDoneAsync(_leaving.WaitAsync(cancellationToken));
-        else if (Node is { } node) await node.StopAsync();
+        else if (_runner is not null) await _runner.Node.StopAsync();
         _signals?.Dispose();
     }
 
     /// <summary>Also ends everything if the host was never stopped.</summary>
     public async ValueTask DisposeAsync()
     {
-        // The node ends now because of this, and was not removed by others.
-        if (_departure is null) Node?.StopTakingNewWork();
         _signals?.Dispose();
-        _departure?.Dispose();
-        if (Interlocked.Exchange(ref _own, null) is { } own) await own.DisposeAsync();
+        if (Interlocked.Exchange(ref _runner, null) is { } runner) await runner.DisposeAsync();
     }
 
     // The application's actor system goes on, unless a signal has come that ends it.
     private void LeaveWhenServed()
     {
-        if (_own is not null || _signals is { HaveCome: true }) _leaving ??= _departure?.LeaveAsync(_served.Task);
-    }
-
-    // Some applications end their actor system while the web server still has requests: at ApplicationStopping, or as a hosted service. Akka.Hosting
-    // does so if AddAkka was called after ConfigureWebHostDefaults, or with HostOptions.ServicesStopConcurrently. And Akka.NET ends it when
-    // somebody tells the node to leave the cluster.
-    private void EndAfterRequests(ActorSystem given, SessionNode node, StopWebServer stopServer)
-    {
-        Task? stopping = null;
-        var isTold = false;
-        var shutdown = CoordinatedShutdown.Get(given);
-        // Akka.NET goes on to the next phase after 5 s.
-        foreach (var phase in PhasesBeforeLeaving) shutdown.AddTask(phase, "finish-requests", FinishAsync);
-        node.Board.LeaveOrdered = () => _ = Task.Run(StopAsTold);
-
-        async Task<Done> FinishAsync()
-        {
-            if (_served.Task.IsCompleted) return Done.Instance;
-            if (shutdown.ShutdownReason is CoordinatedShutdown.ClusterLeavingReason) StopAsTold();
-            if (isTold || lifetime.ApplicationStopping.IsCancellationRequested) await (stopping ??= StopServerAsync());
-            return Done.Instance;
-        }
-
-        // The others may ignore this node within a second, so there is no time to wait until the load balancer notices.
-        void StopAsTold()
-        {
-            if (!node.Settings.StopHostWhenDowned || lifetime.ApplicationStopping.IsCancellationRequested || Interlocked.Exchange(ref isTold, true)) return;
-            _log.ToldToLeave(node.Self);
-            stopping ??= StopServerAsync();
-            _ = Task.Run(lifetime.StopApplication);
-        }
-
-        // Requests that never end are not waited for.
-        async Task StopServerAsync()
-        {
-            using var patience = new CancellationTokenSource(Departure.LeaveAfter(HostPatience, node.Settings.DrainTimeout), clock);
-            await stopServer(patience.Token);
-        }
+        if (_plan?.Source is OwnSystem || _signals is { HaveCome: true }) _leaving ??= _runner?.LeaveAsync(_served.Task);
     }
 
     // Many applications have one for actors that only they use. If it has keys for a cluster, it lacks the provider by mistake.
@@ -149,7 +105,7 @@ internal sealed class SessionSystem(
         return null;
     }
 
-    private async Task StartOwnAsync(KeyComparison keys, CancellationToken cancellationToken)
+    private async Task<NodePlan> PlanOwnAsync(CancellationToken cancellationToken)
     {
         // A tool may run where the node's files and certificates are not.
         var typed = places.Start.IsByTool
@@ -160,64 +116,27 @@ internal sealed class SessionSystem(
         // The settings are checked before anything is started.
         var settings = SettingsIn(config, typed);
         if (place.IsAlone) settings = KeptInDevelopment(settings);
-        var own = new OwnSystem(place.SystemName, config, settings, manager, clock, loggers, keys: keys)
+        return new(new OwnSystem(place.SystemName, config, loggers, places.List), settings, Recovery.NewActorSystem)
         {
-            IsAlone = place.IsAlone, Nodes = place.Nodes, Places = places.List is { MayChange: true } list ? list : null,
-            PortSetting = places.List?.PortSetting ?? SystemFactory.PortKey,
+            Place = place, List = places.List,
         };
-        own.Start();
-        _own = own;
-        places.LogLoneliness(place, own.Node);
-        _ = StopHostAfterAsync(own.WhenLost, settings.StopHostWhenDowned);
     }
 
-    private async Task StartOnAsync(ActorSystem given, KeyComparison keys)
+    private async Task<NodePlan> PlanOnAsync(ActorSystem given)
     {
         var config = NodeConfig.Read(options.Value, given, services.GetService<IConfiguration>(), _log.DoubtfulConfiguration);
         var settings = SettingsIn(config, given.Settings.Config);
-        var isAlone = string.IsNullOrWhiteSpace(options.Value.Nodes) && given.Settings.HasCluster && JoinRequirements.IsAlone(Cluster.Cluster.Get(given));
-        if (isAlone) settings = KeptInDevelopment(settings);
+        var cluster = SystemRequirements.ClusterOf(given);
+        if (string.IsNullOrWhiteSpace(options.Value.Nodes) && JoinRequirements.IsAlone(cluster)) settings = KeptInDevelopment(settings);
         JoinRequirements.Warn(given, _log);
-        var node = SessionNode.Start(given, settings, clock, loggers, keys: keys);
-        manager.Open(node);
-        _applications = (given, node);
-        _signals = StopSignals.For(given, lifetime);
-        if (services.GetService<StopWebServer>() is { } stopServer) EndAfterRequests(given, node, stopServer);
-        _ = StopHostAfterAsync(LostAsync(node), settings.StopHostWhenDowned);
-        await JoinAsync(given, node);
-    }
-
-    // An actor system with seed nodes joins them by itself.
-    private async Task JoinAsync(ActorSystem given, SessionNode node)
-    {
-        var place = await places.FindAsync(given);
-        var nodes = place?.Nodes ?? [.. node.ClusterSettings.SeedNodes.Select(seed => seed.ToString())];
-        var cluster = Cluster.Cluster.Get(given);
-        if (nodes.Count == 2 && DowningByNumber.StrategyOf(cluster) is { } strategy and not SplitBrainResolverSettings.LeaseMajorityName)
-            _log.ApplicationsSurvivorMayEnd(strategy);
-        var look = places.LookFrom(cluster.SelfAddress, nodes);
-        ReunionStart.On(given, node, nodes, known: [], node.Settings.StopHostWhenDowned ? StartAgainWith : null, look, isListed: place is not null);
-        if (place is null) return;
-        if (place.IsAlone) cluster.Join(cluster.SelfAddress);
-        else if (place.Seeds is { Count: > 0 } seeds) cluster.JoinSeedNodes(seeds.Select(Address.Parse));
-        places.LogLoneliness(place, node);
-    }
-
-    // This process can't move to another cluster. But when its actor system ends, its host stops, and whoever starts it again gets it there.
-    private void StartAgainWith(IReadOnlyList<string> others)
-    {
-        if (lifetime.ApplicationStopping.IsCancellationRequested || Interlocked.Exchange(ref _isApart, true)) return;
-        var (system, node) = _applications!.Value;
-        _log.StartingAgain(node.Self, others[0]);
-        _ = EndAsync();
-
-        async Task EndAsync()
+        var (source, place) = (new BorrowedSystem(given, lifetime, _log), await places.FindAsync(given));
+        if ((place?.Nodes ?? source.SeedNodes).Count == 2
+            && DowningByNumber.StrategyOf(cluster) is { } strategy and not SplitBrainResolverSettings.LeaseMajorityName)
         {
-            using var departure = new Departure(system, node, Timeout.InfiniteTimeSpan, clock, _log);
-            await departure.DrainAsync(lifetime.ApplicationStopping);
-            var cluster = Cluster.Cluster.Get(system);
-            if (!lifetime.ApplicationStopping.IsCancellationRequested) cluster.Down(cluster.SelfAddress);
+            _log.ApplicationsSurvivorMayEnd(strategy);
         }
+
+        return new(source, settings, settings.StopHostWhenDowned ? Recovery.NewProcess : Recovery.None) { Place = place, List = places.List };
     }
 
     // Lets the sessions of a lone node survive while its developer restarts the application. The process may be killed as soon as a request is
@@ -246,36 +165,11 @@ internal sealed class SessionSystem(
         };
     }
 
-    // Completes only if the application's actor system has ended though nobody asked for that.
-    private async Task LostAsync(SessionNode node)
+    private async Task StopHostAfterAsync(Task failed)
     {
-        await node.WhenEnded;
-        if (_isStopping || !node.WasLost) await Task.Delay(Timeout.InfiniteTimeSpan, lifetime.ApplicationStopped);
-        _log.ApplicationsSystemLost(node.EndReason);
-    }
-
-    private async Task StopHostAfterAsync(Task lost, bool isWanted)
-    {
-        try
-        {
-            await lost.WaitAsync(lifetime.ApplicationStopping);
-        }
-        catch (OperationCanceledException)
-        {
-            return;
-        }
-
-        if (!isWanted) return;
+        await failed;
+        if (lifetime.ApplicationStopping.IsCancellationRequested) return;
         _log.StoppingHost();
         lifetime.StopApplication();
     }
-}
-
-/// <summary>
-/// The actor system that the application has as a service; null if there is none. It comes by a constructor: if a service provider itself is asked
-/// and gets null, it has no such service from then on, though the application may make one when its own services start.
-/// </summary>
-internal sealed class GivenSystem(ActorSystem? system = null)
-{
-    public ActorSystem? System => system;
 }

@@ -16,11 +16,13 @@ internal static class SystemFactory
     /// <param name="config">Its whole configuration.</param>
     /// <param name="loggers">Where it logs.</param>
     /// <param name="portSetting">The setting that has its port, for a message if another process listens there.</param>
+    /// <param name="overrides">HOCON that wins over the configuration, after that has been checked.</param>
     /// <exception cref="SessionSettingsException">The system can't start with that configuration, or no cluster would let it
     /// in.</exception>
-    public static ActorSystem Create(string name, Config config, ILoggerFactory loggers, string portSetting = PortKey)
+    public static ActorSystem Create(string name, Config config, ILoggerFactory loggers, string portSetting = PortKey, string? overrides = null)
     {
         if (JoinRequirements.Unmet(name, config).FirstOrDefault() is { } unmet) throw new SessionSettingsException(unmet);
+        if (overrides is not null) config = ConfigurationFactory.ParseString(overrides).WithFallback(config);
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new HostLoggerSetup(loggers));
         if (ClusterTls.SetupOf(config) is { } tls) setup = setup.And(tls);
         try

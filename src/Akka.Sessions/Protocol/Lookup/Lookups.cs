@@ -31,6 +31,8 @@ internal sealed class Lookups : GroupPart
     /// <summary>The number of searches for which nobody was asked, because there were too many.</summary>
     public long NotAsked => _searches.NotAsked;
 
+    private bool IsAnyNodeAway => _away.IsAny || Board.MayLackSessions;
+
     public void OnSearch(SearchRequest request)
     {
         _held.MarkAwaited(request.Id);
@@ -82,7 +84,7 @@ internal sealed class Lookups : GroupPart
         var isComplete = _completeness.HasAllThereIs && !isPart && (Sessions.Buckets.IsWhole(bucket) || !Sessions.Buckets.IsOurs(bucket));
         // It may have waited in vain for what the other member has seen.
         isComplete = isComplete && !_held.IsTooBig(request.Id) && request.Seen.All(_tokenWaits.IsHere);
-        Send(member, new LookupReply(request.Id, Self, isComplete, whole) { IsAnyNodeAway = _away.IsAny });
+        Send(member, new LookupReply(request.Id, Self, isComplete, whole) { IsAnyNodeAway = IsAnyNodeAway });
     }
 
     public void OnReply(LookupReply reply)
@@ -145,7 +147,7 @@ internal sealed class Lookups : GroupPart
         {
             Holders = Sessions.Buckets.IsWhole(bucket) ? [] : [.. placement.HoldersOf(bucket).Where(Holders.IsMet)],
             Copies = placement.Copies,
-            IsAnyNodeAway = _away.IsAny,
+            IsAnyNodeAway = IsAnyNodeAway,
         };
     }
 

@@ -129,6 +129,7 @@ internal sealed class ManagerProtocol
         var standing = new Standing(_members.View, _members.IsUp, Group.HasAllThereIs, _members.IsLinked(Board.Counted))
         {
             IsOldest = _members.IsOldest, Placement = _members.Placement, Transfer = Group.Progress, Differences = _members.Differences,
+            HasWhatOthersLack = Group.HasWhatOthersLack,
         };
         if (standing == Board.Standing) return;
         if (standing.IsReady != Board.Standing.IsReady) LogReadiness(standing);

@@ -76,6 +76,9 @@ internal sealed class SessionGroup
     /// <inheritdoc cref="Completeness.HasAllThereIs"/>
     public bool HasAllThereIs => _completeness.HasAllThereIs;
 
+    /// <inheritdoc cref="Completeness.HasWhatOthersLack"/>
+    public bool HasWhatOthersLack => _completeness.HasWhatOthersLack;
+
     public TransferProgress Progress => _joining.Progress;
 
     /// <inheritdoc cref="ExpiryWatch.IsVotedOn"/>

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Google.Protobuf.Collections;
 
 namespace Akka.Sessions.Transport;
 
@@ -21,6 +22,9 @@ internal static class ReunionFormat
             Heir = heir,
             IsContextChosen = card.IsContextChosen,
             IsBringing = card.IsBringing,
+            IsReady = card.IsReady,
+            Reachable = { card.Reachable.Take(ClusterEvidence.MostItems) },
+            Evidence = card.Evidence is { } evidence ? Write(evidence) : null,
         };
     }
 
@@ -38,6 +42,34 @@ internal static class ReunionFormat
             IsHeir = card.Heir.Length > 0,
             IsContextChosen = card.IsContextChosen,
             IsBringing = card.IsBringing,
+            IsReady = card.IsReady,
+            Reachable = ReadAddresses(card.Reachable),
+            Evidence = card.Evidence is { } evidence ? Read(evidence) : null,
         };
+    }
+
+    private static Wire.Format.ClusterEvidence Write(ClusterEvidence evidence) => new()
+    {
+        Entries = { evidence.Entries.Take(ClusterEvidence.MostItems) },
+        Nodes = { evidence.Nodes.Take(ClusterEvidence.MostItems) },
+        Past = { evidence.Past },
+        IsBehindName = evidence.IsBehindName,
+        FoundingOrder = (evidence.FoundingOrder ?? -1) + 1,
+    };
+
+    private static ClusterEvidence Read(Wire.Format.ClusterEvidence evidence)
+    {
+        WireLimits.Count(evidence.Past.Count, ClusterEvidence.MostItems, "former members");
+        return new(ReadAddresses(evidence.Entries), ReadAddresses(evidence.Nodes), [.. evidence.Past])
+        {
+            IsBehindName = evidence.IsBehindName,
+            FoundingOrder = evidence.FoundingOrder > 0 ? evidence.FoundingOrder - 1 : null,
+        };
+    }
+
+    private static string[] ReadAddresses(RepeatedField<string> addresses)
+    {
+        WireLimits.Count(addresses.Count, ClusterEvidence.MostItems, "addresses");
+        return [.. addresses.Select(address => WireLimits.Text(address, WireLimits.AddressLength, "address"))];
     }
 }

@@ -5,6 +5,7 @@ namespace Akka.Sessions.Board;
 /// </summary>
 internal sealed class ManagerBoard(MemberId self)
 {
+    private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Standing _standing = new(new View(self, []), IsUp: false, IsTransferred: false, IsLinked: false);
     private IReadOnlyList<PeerFigures> _peers = [];
     private IReadOnlyList<FormerLife> _former = [];
@@ -13,6 +14,8 @@ internal sealed class ManagerBoard(MemberId self)
     private int _counted;
     private bool _isDrained;
     private string? _awaited;
+    private IReadOnlyList<string> _missing = [];
+    private bool _mayLackSessions;
     private bool _isStopping;
 
     public Standing Standing
@@ -22,8 +25,12 @@ internal sealed class ManagerBoard(MemberId self)
         {
             Volatile.Write(ref _standing, value);
             StandingChanged(value);
+            if (value is { IsUp: true, IsTransferred: true }) _joined.TrySetResult();
         }
     }
+
+    /// <summary>Completes when this life of the node is a member, and has all sessions.</summary>
+    public Task WhenJoined => _joined.Task;
 
     /// <summary>When this life of the node began, as a timestamp of its clock.</summary>
     public long Began { get; init; }
@@ -89,6 +96,20 @@ internal sealed class ManagerBoard(MemberId self)
     {
         get => Volatile.Read(ref _awaited);
         set => Volatile.Write(ref _awaited, value);
+    }
+
+    /// <summary>What is wrong with each node of the list that should be a member. The life cycle sets it.</summary>
+    public IReadOnlyList<string> Missing
+    {
+        get => Volatile.Read(ref _missing);
+        set => Volatile.Write(ref _missing, value);
+    }
+
+    /// <summary>This node has gone on without a node of the list that may still bring sessions. The life cycle sets it.</summary>
+    public bool MayLackSessions
+    {
+        get => Volatile.Read(ref _mayLackSessions);
+        set => Volatile.Write(ref _mayLackSessions, value);
     }
 
     /// <summary>This node is not ready until it has the sessions of another one.</summary>

@@ -6,6 +6,9 @@ internal sealed record Standing(View View, bool IsUp, bool IsTransferred, bool I
     /// <summary>This member has been Up for longer than any other, so it does what only one may do.</summary>
     public bool IsOldest { get; init; }
 
+    /// <summary>Some member may not have what this node has brought along from earlier lives.</summary>
+    public bool HasWhatOthersLack { get; init; }
+
     /// <summary>Which members hold which sessions.</summary>
     public Placement Placement { get; init; } = Placement.Everywhere;
 

@@ -1,0 +1,98 @@
+namespace Akka.Sessions.Lifecycle;
+
+/// <summary>
+/// Decides for a node that is in no cluster whom it asks to be let in, and when it starts a cluster itself. Akka.NET alone would join
+/// whoever listens at an address, and the first seed node would start a cluster whenever the other nodes are slow.
+/// </summary>
+/// <param name="nodes">What is known of the other nodes.</param>
+/// <param name="timeouts">How long to wait for them.</param>
+/// <param name="begun">The uptime at which this actor system began.</param>
+/// <param name="destination">Addresses of the cluster that this node moves to. It is empty if any cluster will do.</param>
+internal sealed class JoinRules(KnownNodes nodes, LifecycleTimeouts timeouts, TimeSpan begun, IReadOnlyList<string> destination)
+{
+    // If the destination isn't found in that time, it may be gone.
+    private static readonly TimeSpan DestinationTimeout = TimeSpan.FromSeconds(20);
+
+    // A cluster lets a node in when it has removed the node's previous incarnation, which may take some 30 s.
+    private static readonly TimeSpan AdmissionTimeout = TimeSpan.FromMinutes(1);
+
+    // How long one node is asked before another one is.
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(5);
+
+    private (string Address, TimeSpan Since)? _asked;
+
+    public bool HasFounded => _asked?.Address == Self;
+
+    private string Self => nodes.Self.Member.Address;
+
+    /// <summary>Whether the cluster won't let this actor system in, for example because it has admitted and removed it unnoticed.</summary>
+    public bool IsShutOut(TimeSpan now, bool isRestartCheap) =>
+        nodes.At(nodes.Addresses, now).Any(node => node.Finding is Finding.Barred)
+        || (isRestartCheap && _asked is { } asked && now - asked.Since >= AdmissionTimeout && nodes.At(asked.Address, now).Card is not null);
+
+    /// <summary>Returns what to do, if that has changed, and what this node waits for.</summary>
+    public (NodeStep? Step, string? Awaited) Decide(TimeSpan now)
+    {
+        if (HasFounded) return default;
+        var isMoving = destination.Count > 0 && now - begun < DestinationTimeout;
+        KnownNode[] members = [.. nodes.Ours(now).Where(node => node.Card!.Oldest is not null && (!isMoving || IsInDestination(node.Card)))];
+        if (members.Length > 0) return JoinBestOf(members, now);
+
+        KnownNode[] listed = [.. nodes.At(nodes.List.Addresses, now)];
+        var awaited = isMoving ? $"the cluster at {ListedNodes.PlaceOf(destination[0])} has not answered yet" : AwaitedToFound(listed, now);
+        if (awaited is null) return (Ask(Self, now), null);
+
+        // Only a request to join finds out whether these nodes are in a cluster.
+        KnownNode[] mute = nodes.List.IsLeftToAkka ? [] : [.. listed.Where(node => node.Finding is Finding.WithoutCard)];
+        return (Ask(mute.Length > 0 ? mute[(int)((now - begun) / Turn) % mute.Length].Address : null, now), awaited);
+    }
+
+    private bool IsInDestination(ClusterCard card) =>
+        destination.Intersect([card.Member.Address, card.Oldest!.Value.Address], StringComparer.Ordinal).Any();
+
+    private (NodeStep?, string?) JoinBestOf(KnownNode[] members, TimeSpan now)
+    {
+        var oldest = members.MaxBy(node => ClusterRank.Of(node.Card!))!.Card!.Oldest;
+        var latest = members.Where(node => node.Card!.Oldest == oldest).MaxBy(node => node.At)!;
+        var asked = Array.Find(members, node => node.Address == _asked?.Address && node.Card!.Oldest == oldest && latest.At - node.At < Turn);
+        // If this node joined, the cluster would soon remove it or the member that it can't reach.
+        if (nodes.At(latest.Card!.Reachable, now).FirstOrDefault(node => node.Finding is Finding.NoAnswer or Finding.Slow) is { } silent)
+            return (asked is null ? Ask(null, now) : null, $"the node at {silent.Place}, which is in the cluster, has not answered yet");
+        var entrance = asked ?? latest;
+        return (Ask(entrance.Address, now), $"the node at {entrance.Place} has not let this node in yet");
+    }
+
+    // Of two nodes that know of each other, only one starts a cluster. The other node has either sent its card before it decided, and
+    // then has this node's card as well, or its card names its cluster.
+    private string? AwaitedToFound(KnownNode[] listed, TimeSpan now)
+    {
+        if (nodes.Evidence.FoundingOrder is not { } order) return "no cluster has been found yet";
+        if (nodes.Ours(now).FirstOrDefault(node => GoesFirst(node, order)) is { } first)
+            return $"the node at {first.Place} has not started the cluster yet";
+        if (nodes.List.MayGrow && now - begun < LifecycleTimeouts.Closed) return "the list may soon lead to more nodes";
+
+        // If half of the nodes are silent, they may be serving together, and this node is the one that is cut off.
+        var isMinority = listed.Count(node => node.Finding is Finding.NoAnswer or Finding.Slow) * 2 > listed.Length;
+        var unknown = Array.Find(listed, node => node.Finding switch
+        {
+            Finding.Closed => nodes.PresenceOf(node, now) is Presence.Unknown,
+            Finding.Slow => now - begun < timeouts.Long,
+            Finding.NoAnswer => now - begun < (isMinority ? timeouts.Long : timeouts.Short),
+            Finding.Unconfirmed or Finding.WithoutCard => now - begun < timeouts.Short,
+            _ => false,
+        });
+        return unknown is null ? null : ReadinessRules.Describe(Array.Find(listed, ReadinessRules.HasSessionsOutOfReach) ?? unknown);
+    }
+
+    // Earlier releases go by the position in the list.
+    private bool GoesFirst(KnownNode other, int order) => other.Card!.Evidence is { } theirs
+        ? theirs.FoundingOrder < order || (theirs.FoundingOrder == order && string.CompareOrdinal(other.Address, Self) < 0)
+        : nodes.PositionOf(other.Address) < nodes.PositionOf(Self);
+
+    private NodeStep? Ask(string? address, TimeSpan now)
+    {
+        if (address == _asked?.Address) return null;
+        _asked = address is null ? null : (address, now);
+        return address is null ? new NodeStep.StopJoining() : address == Self ? new NodeStep.Found() : new NodeStep.Join(address);
+    }
+}

@@ -1,0 +1,98 @@
+namespace Akka.Sessions.Lifecycle;
+
+/// <summary>Whether a node of this application is at an address. A missing answer never makes it <see cref="Absent"/>.</summary>
+internal enum Presence
+{
+    Unknown,
+    There,
+    Absent,
+}
+
+/// <summary>What was found last at an address.</summary>
+internal enum Finding
+{
+    /// <summary>Neither the name server nor the machine has answered, or nobody has asked yet.</summary>
+    NoAnswer,
+
+    /// <summary>A process listens there, but has not said yet whether it is in a cluster.</summary>
+    Slow,
+
+    /// <summary>Nobody listens there.</summary>
+    Closed,
+
+    /// <summary>This node itself, by another name.</summary>
+    Self,
+
+    /// <summary>A node that belongs with this one. It has sent its card.</summary>
+    Ours,
+
+    /// <summary>A node whose actor system has the same name, but nothing shows that it belongs with this one.</summary>
+    Unconfirmed,
+
+    /// <summary>A node whose actor system has another name.</summary>
+    OtherName,
+
+    /// <summary>A node that sends no cards, because it has no sessions or is of release c32ab3e.</summary>
+    WithoutCard,
+
+    /// <summary>A node that has removed this one, or was removed by it. They can't talk until one has another actor system.</summary>
+    Barred,
+}
+
+/// <summary>What this node knows of one address.</summary>
+/// <param name="Address">The address that the node there has for itself, if it has said that.</param>
+/// <param name="Finding">What was found.</param>
+/// <param name="Since">The uptime at which that was found first.</param>
+/// <param name="At">The uptime at which that was found last.</param>
+internal sealed record KnownNode(string Address, Finding Finding, TimeSpan Since, TimeSpan At)
+{
+    /// <summary>The last card, if the node belongs with this one.</summary>
+    public ClusterCard? Card { get; init; }
+
+    /// <summary>The node has said that it has sessions.</summary>
+    public bool HasSessions { get; init; }
+
+    /// <summary>The host and the port.</summary>
+    public string Place => ListedNodes.PlaceOf(Address);
+}
+
+/// <summary>The application's list of nodes, or its seed nodes.</summary>
+/// <param name="Entries">The hosts and ports as they are configured.</param>
+/// <param name="Addresses">The addresses that these lead to now. Usually this node is among them.</param>
+internal sealed record ListedNodes(IReadOnlyList<string> Entries, IReadOnlyList<string> Addresses)
+{
+    /// <summary>A name leads only to this node so far. There may be more nodes, which the name server doesn't know yet.</summary>
+    public bool MayGrow { get; init; }
+
+    /// <summary>Akka.NET joins these nodes by itself, and the application doesn't want any other node to start a cluster.</summary>
+    public bool IsLeftToAkka { get; init; }
+
+    /// <summary>Some addresses were found behind a name. Such an address may belong to another application by now.</summary>
+    public bool IsBehindName => Addresses.Any(address => !Entries.Contains(PlaceOf(address), StringComparer.Ordinal));
+
+    /// <summary>Returns a list in which each entry is the address of one node.</summary>
+    public static ListedNodes Of(IReadOnlyList<string> addresses) => new([.. addresses.Select(PlaceOf)], addresses);
+
+    /// <summary>Returns "host:port" of "akka.tcp://system@host:port".</summary>
+    public static string PlaceOf(string address) => address[(address.IndexOf('@', StringComparison.Ordinal) + 1)..];
+
+    /// <summary>Returns "system" of "akka.tcp://system@host:port".</summary>
+    public static string SystemOf(string address) => address.Split('@')[0].Split('/')[^1];
+}
+
+/// <summary>The cluster as this node sees it.</summary>
+/// <param name="Oldest">The oldest member with sessions, which names the cluster. Null if this node is in none, or is leaving it.</param>
+/// <param name="Holders">The members that hold sessions, this node included, the youngest first.</param>
+/// <param name="Addresses">The addresses of all members. It is empty until this node has joined.</param>
+/// <param name="Sessions">The number of live sessions here, including those that are still to be brought along.</param>
+internal sealed record OwnCluster(MemberId? Oldest, IReadOnlyList<MemberId> Holders, IReadOnlySet<string> Addresses, int Sessions)
+{
+    /// <inheritdoc cref="ClusterCard.Reachable"/>
+    public IReadOnlyList<string> Reachable { get; init; } = [];
+
+    /// <inheritdoc cref="ClusterCard.IsReady"/>
+    public bool IsReady { get; init; }
+
+    /// <inheritdoc cref="ClusterCard.IsBringing"/>
+    public bool IsBringing { get; init; }
+}

@@ -1,0 +1,185 @@
+namespace Akka.Sessions.Lifecycle;
+
+/// <summary>
+/// What this node knows of other nodes: those of its list, former members, and those that have asked it. A probe finds out whether
+/// anybody listens at an address, and by which name. The node with that name then answers with its card.
+/// </summary>
+internal sealed class KnownNodes(LifecycleTimeouts timeouts)
+{
+    /// <summary>How often a node asks the other nodes until it is ready.</summary>
+    public static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(1);
+
+    // Several questions may get lost or be slow.
+    private static readonly TimeSpan AnswerLifetime = TimeSpan.FromSeconds(15);
+
+    // A node that starts has an actor system a moment before it can send cards.
+    private static readonly TimeSpan UntilCards = TimeSpan.FromSeconds(2);
+
+    // A member that was removed for longer has another address by now, or none.
+    private static readonly TimeSpan Remembered = TimeSpan.FromDays(1);
+
+    private readonly Dictionary<string, KnownNode> _probes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, KnownNode> _answers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TimeSpan> _memberAt = new(StringComparer.Ordinal);
+    private IReadOnlyList<MemberId> _holders = [];
+    private IReadOnlyList<ulong> _past = [];
+    private int _lives;
+
+    /// <summary>The card of this node, without a cluster.</summary>
+    public ClusterCard Self { get; private set; } = null!;
+
+    /// <summary>The list of nodes. It changes when names get other addresses.</summary>
+    public ListedNodes List { get; set; } = ListedNodes.Of([]);
+
+    /// <summary>The addresses of the list and of former members.</summary>
+    public IEnumerable<string> Addresses => List.Addresses.Union(_memberAt.Keys, StringComparer.Ordinal);
+
+    /// <summary>What shows other nodes whether they belong with this one.</summary>
+    public ClusterEvidence Evidence => new(List.Entries, [.. List.Addresses.Select(NameOf)], _past)
+    {
+        IsBehindName = List.IsBehindName,
+        // The nodes behind a name are in the order of their addresses, whichever of them a name server knows.
+        FoundingOrder = List.IsLeftToAkka || PositionOf(Self.Member.Address) is not { } position ? null : List.IsBehindName ? 0 : position,
+    };
+
+    /// <summary>Called when this node has another actor system. Only its past stays certain.</summary>
+    public void BeginLife(ClusterCard self, ListedNodes list)
+    {
+        (Self, List, _holders) = (self, list, []);
+        _lives++;
+        _probes.Clear();
+        foreach (var name in _answers.Keys.ToArray()) Withdraw(name);
+        AddToPast([self.Member]);
+    }
+
+    /// <summary>Remembers the members, and forgets addresses that have been of no use for a day.</summary>
+    public void OnCluster(OwnCluster here, TimeSpan now)
+    {
+        foreach (var member in here.Holders) _memberAt[member.Address] = now;
+        foreach (var old in _memberAt.Where(member => now - member.Value >= Remembered)) _memberAt.Remove(old.Key);
+        foreach (var old in _answers.Where(answer => now - answer.Value.At >= Remembered)) _answers.Remove(old.Key);
+        foreach (var old in _probes.Where(probe => now - probe.Value.At >= Remembered && !here.Addresses.Contains(probe.Value.Address)))
+            _probes.Remove(old.Key);
+        if (here.Holders.SequenceEqual(_holders)) return;
+        foreach (var gone in _holders.Except(here.Holders))
+        {
+            Withdraw(gone.Address);
+            foreach (var probe in _probes.Where(probe => probe.Value.Address == gone.Address)) _probes.Remove(probe.Key);
+        }
+
+        AddToPast(_holders = here.Holders);
+    }
+
+    /// <summary>Called when a member has left in order. It has no sessions that the cluster lacks.</summary>
+    public void OnLeft(string address)
+    {
+        _memberAt.Remove(address);
+        _answers.Remove(address);
+    }
+
+    /// <summary>Takes the result of a probe.</summary>
+    /// <param name="address">Where the probe went.</param>
+    /// <param name="finding">No answer, slow or closed.</param>
+    /// <param name="name">The address that the node there has for itself; null if it has not said that.</param>
+    /// <param name="begun">When the probe began. A card that has come since then is newer.</param>
+    public void OnProbe(string address, Finding finding, string? name, TimeSpan begun)
+    {
+        var former = NameOf(address);
+        if (finding is Finding.Closed && _answers.GetValueOrDefault(former) is { } answer)
+        {
+            if (answer.At > begun) return;
+            Withdraw(former);
+        }
+
+        if (name == Self.Member.Address) finding = Finding.Self;
+        Note(_probes, address, new(name ?? (finding is Finding.Closed ? address : former), finding, begun, begun));
+    }
+
+    /// <summary>Takes the card of a node, and returns whether that node belongs with this one.</summary>
+    public Finding OnCard(ClusterCard card, TimeSpan now)
+    {
+        var name = card.Member.Address;
+        var finding = IsOfOtherSystem(name) ? Finding.OtherName : BelongsHere(card) ? Finding.Ours : Finding.Unconfirmed;
+        // A question to a node with another name says nothing about the sender's sessions.
+        if (name == Self.Member.Address || (finding is Finding.OtherName && card.IsQuestion)) return finding;
+        if (finding is not Finding.Ours) _memberAt.Remove(name);
+        Note(_answers, name, new(name, finding, now, now) { Card = finding is Finding.Ours ? card : null, HasSessions = card.Sessions > 0 });
+        return finding;
+    }
+
+    /// <summary>Called when an actor system has answered, but not yet with a card.</summary>
+    public void OnAnswerWithoutCard(string name, bool hasSessions, TimeSpan now)
+    {
+        var before = AnswerOf(name, now);
+        if (before is { Finding: not (Finding.WithoutCard or Finding.Barred) }) return;
+        Note(_answers, name, new(name, Finding.WithoutCard, now, now) { HasSessions = hasSessions || before is { HasSessions: true } });
+    }
+
+    public void OnBarred(string name, TimeSpan now) => Note(_answers, name, new(name, Finding.Barred, now, now));
+
+    /// <summary>Returns the address that the node at this address has for itself. Only by that one can it be asked and joined.</summary>
+    public string NameOf(string address) => _probes.GetValueOrDefault(address)?.Address ?? address;
+
+    /// <summary>Returns the position of a node in the list; null if the list doesn't lead to it.</summary>
+    public int? PositionOf(string name) =>
+        List.Addresses.TakeWhile(address => NameOf(address) != name).Count() is var position && position < List.Addresses.Count ? position : null;
+
+    public bool IsOfOtherSystem(string name) => ListedNodes.SystemOf(name) != ListedNodes.SystemOf(Self.Member.Address);
+
+    public KnownNode At(string address, TimeSpan now) => AnswerOf(NameOf(address), now) switch
+    {
+        { Finding: Finding.WithoutCard } answer when answer.At - answer.Since < UntilCards => answer with { Finding = Finding.Slow },
+        { Finding: Finding.WithoutCard } answer when IsOfOtherSystem(answer.Address) => answer with { Finding = Finding.OtherName },
+        { } answer => answer,
+        null => _probes.GetValueOrDefault(address) ?? new(address, Finding.NoAnswer, now, now),
+    };
+
+    /// <summary>Returns what is known of the other nodes at these addresses.</summary>
+    public IEnumerable<KnownNode> At(IEnumerable<string> addresses, TimeSpan now) => addresses
+        .Select(address => At(address, now))
+        .Where(node => node.Address != Self.Member.Address)
+        .DistinctBy(node => node.Address, StringComparer.Ordinal);
+
+    public Presence PresenceOf(KnownNode node, TimeSpan now) => node.Finding switch
+    {
+        Finding.Ours or Finding.WithoutCard or Finding.Barred => Presence.There,
+        Finding.OtherName => Presence.Absent,
+        Finding.Closed when now - node.Since >= ClosedFor && node.At - node.Since >= ClosedFor - ProbeInterval => Presence.Absent,
+        _ => Presence.Unknown,
+    };
+
+    /// <summary>The nodes that belong with this one, and have answered lately.</summary>
+    public IEnumerable<KnownNode> Ours(TimeSpan now) =>
+        _answers.Values.Where(node => node.Finding is Finding.Ours && now - node.At <= AnswerLifetime);
+
+    /// <summary>The cards that came within that time, even if their nodes no longer answer.</summary>
+    public IEnumerable<ClusterCard> CardsWithin(TimeSpan time, TimeSpan now) =>
+        _answers.Values.Where(node => node.Card is not null && now - node.At <= time).Select(node => node.Card!);
+
+    private TimeSpan ClosedFor =>
+        _lives == 1 && PositionOf(Self.Member.Address) == 0 ? timeouts.FirstSeed : LifecycleTimeouts.Closed;
+
+    // A node of an earlier release shows no evidence, so only this node's list and past count.
+    private bool BelongsHere(ClusterCard card) => card.Evidence is { } theirs
+        ? Evidence.BelongsWith(Self.Member.Address, theirs, card.Member.Address)
+        : PositionOf(card.Member.Address) is not null || HasMet(card.Member) || (card.Oldest is { } oldest && HasMet(oldest));
+
+    private bool HasMet(MemberId member) => _past.Contains(ClusterEvidence.HashOf(member));
+
+    private KnownNode? AnswerOf(string name, TimeSpan now) =>
+        _answers.GetValueOrDefault(name) is { Finding: not Finding.NoAnswer } answer && now - answer.At <= AnswerLifetime ? answer : null;
+
+    // The card stays, because a node that had sessions may be between two actor systems.
+    private void Withdraw(string name)
+    {
+        if (_answers.GetValueOrDefault(name) is { } answer) _answers[name] = answer with { Finding = Finding.NoAnswer };
+    }
+
+    private void AddToPast(IEnumerable<MemberId> members) =>
+        _past = [.. members.Prepend(Self.Member).Select(ClusterEvidence.HashOf).Union(_past).Take(ClusterEvidence.MostItems)];
+
+    private static void Note(Dictionary<string, KnownNode> nodes, string key, KnownNode node) => nodes[key] =
+        nodes.GetValueOrDefault(key) is { } before && before.Finding == node.Finding && node.At - before.At <= AnswerLifetime
+            ? node with { Since = before.Since }
+            : node;
+}

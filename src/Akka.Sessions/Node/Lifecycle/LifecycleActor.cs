@@ -1,0 +1,197 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Remote;
+
+namespace Akka.Sessions.Lifecycle;
+
+/// <summary>
+/// Asks other nodes for their cards, and tells <see cref="NodeLifecycle"/> what they and the cluster say. It is separate from the session
+/// manager, which listens to members only.
+/// </summary>
+/// <param name="node">This life of the node.</param>
+/// <param name="update">Passes an event to the life cycle, and performs the step that it returns.</param>
+/// <param name="refreshList">Looks up the names of the list again, and never fails; null if the list never changes.</param>
+internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle, NodeStep?>> update, Func<Task>? refreshList)
+    : UntypedActor, IWithTimers
+{
+    public const string Name = "akka-sessions-reunion";
+
+    private const string ClusterDaemon = "/system/cluster/core/daemon";
+
+    // How often a ready node asks the nodes outside its cluster, and the name server.
+    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(10);
+
+    // A reason that ends sooner is only in the response of the health check.
+    private static readonly TimeSpan LogDelay = TimeSpan.FromSeconds(5);
+
+    private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
+    private readonly PortProbe _probe = ProbeOf(Context.System, node.Clock);
+    private readonly HashSet<string> _probing = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
+    private ClusterEvent.CurrentClusterState _state = Cluster.Cluster.Get(Context.System).State;
+    private (MemberId? Oldest, bool IsReady) _announced;
+    private (string? Reason, TimeSpan Since) _awaited;
+    private Task _refreshing = Task.CompletedTask;
+    private TimeSpan _nextAsk;
+    private TimeSpan _nextRefresh;
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private TimeSpan Now => node.Clock.GetUptime();
+
+    protected override void PreStart()
+    {
+        _cluster.Subscribe(Self, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
+        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TimeSpan.Zero, KnownNodes.ProbeInterval);
+    }
+
+    protected override void PostStop()
+    {
+        _cluster.Unsubscribe(Self);
+        Context.System.EventStream.Unsubscribe(Self);
+    }
+
+    protected override void OnReceive(object message) => update(life =>
+    {
+        if (message is ClusterEvent.CurrentClusterState state) _state = state;
+        if (message is ClusterEvent.MemberRemoved removed) _state = _state.Copy(members: _state.Members.Remove(removed.Member));
+        var here = Here();
+        Handle(message, life, here);
+        var step = life.Decide(here, Now);
+        Announce(life, here);
+        LogAbsences(life);
+        if (step is not NodeStep.StayApart(var other)) return step;
+        if (_logged.Add(other)) node.Log.Apart(node.Self, other);
+        return null;
+    });
+
+    private void Handle(object message, NodeLifecycle life, OwnCluster here)
+    {
+        switch (message)
+        {
+            case Tick: OnTick(life, here); break;
+            case ProbeResult result: OnProbe(life.Nodes, result); break;
+            // Akka.NET also answers "not found" if it couldn't send the question.
+            case ActorIdentity { Subject: { } other }: OnFound(life, other, here); break;
+            // A card counts only if its own member has sent it.
+            case ClusterCard card when Sender.Path.Address.ToString() == card.Member.Address: OnCard(life, card, here); break;
+            case AssociationErrorEvent failed when IsBarred(failed.Cause): life.Nodes.OnBarred(failed.RemoteAddress.ToString(), Now); break;
+            case ThisActorSystemQuarantinedEvent barred: life.Nodes.OnBarred(barred.RemoteAddress.ToString(), Now); break;
+            case ClusterEvent.MemberRemoved removed: OnRemoved(life, removed); break;
+            case ClusterEvent.IClusterDomainEvent when !_cluster.IsTerminated: _cluster.SendCurrentClusterState(Self); break;
+        }
+    }
+
+    private void OnTick(NodeLifecycle life, OwnCluster here)
+    {
+        var (now, isJoining) = (Now, life.Stage is NodeStage.Joining);
+        if (refreshList is not null && _refreshing.IsCompleted && (isJoining || now >= _nextRefresh))
+            (_refreshing, _nextRefresh) = (Task.Run(refreshList), now + RefreshInterval);
+        if (!isJoining && now < _nextAsk) return;
+        _nextAsk = now + AskInterval;
+        foreach (var address in life.AddressesToAsk(here, now))
+        {
+            if (Address.TryParse(address, out var there) && there is { Host.Length: > 0, Port: not null } && _probing.Add(there.ToString()))
+                _ = _probe.ProbeAsync(there).PipeTo(Self);
+        }
+    }
+
+    private void OnProbe(KnownNodes nodes, ProbeResult result)
+    {
+        var (address, name) = (result.Address.ToString(), result.Name?.ToString());
+        _probing.Remove(address);
+        nodes.OnProbe(address, result.Finding, name, result.Begun);
+        if (name is null || name == node.Self.Address) return;
+        // Release c32ab3e has no such actor, and would log a card as an error. So ask first whether the actor exists.
+        Identify($"{name}/user/{Name}");
+        Identify(name + ClusterDaemon);
+        if (nodes.IsOfOtherSystem(name)) Identify($"{name}/user/{SessionNode.ManagerName}");
+    }
+
+    private static void Identify(string path) => Context.ActorSelection(path).Tell(new Identify(""));
+
+    private void OnFound(NodeLifecycle life, IActorRef other, OwnCluster here)
+    {
+        var name = other.Path.Address.ToString();
+        if (other.Path.Name != Name) life.Nodes.OnAnswerWithoutCard(name, hasSessions: other.Path.Name == SessionNode.ManagerName, Now);
+        // An earlier release with another name must not take this node for one that it can join.
+        else other.Tell((life.Nodes.IsOfOtherSystem(name) ? life.Nodes.Self : life.CardOf(here)) with { IsQuestion = true });
+    }
+
+    private void OnCard(NodeLifecycle life, ClusterCard card, OwnCluster here)
+    {
+        if (life.OnCard(card, here, Now) is { } answer) Sender.Tell(answer);
+        // The sender may be new behind a name.
+        if (card.IsQuestion && life.Nodes.PositionOf(card.Member.Address) is null) _nextRefresh = default;
+    }
+
+    private void OnRemoved(NodeLifecycle life, ClusterEvent.MemberRemoved removed)
+    {
+        _nextAsk = default;
+        if (removed.PreviousStatus is MemberStatus.Exiting) life.Nodes.OnLeft(removed.Member.Address.ToString());
+        else if (removed.PreviousStatus is MemberStatus.Down && HoldsSessions(removed.Member)) life.OnRemoved(removed.Member.Address.ToString());
+    }
+
+    // Nodes that wait for this one needn't wait until they ask again.
+    private void Announce(NodeLifecycle life, OwnCluster here)
+    {
+        if (_announced == (here.Oldest, here.IsReady)) return;
+        _announced = (here.Oldest, here.IsReady);
+        if (here.Oldest is null) return;
+        foreach (var other in life.Nodes.Ours(Now).Where(other => !other.Card!.IsReady))
+            Context.ActorSelection($"{other.Address}/user/{Name}").Tell(life.CardOf(here));
+    }
+
+    private void LogAbsences(NodeLifecycle life)
+    {
+        var (awaited, missing, mayLackSessions) = life.Absences;
+        if (awaited != _awaited.Reason) _awaited = (awaited, Now);
+        else if (awaited is not null && Now - _awaited.Since >= LogDelay && _logged.Add(awaited)) node.Log.Waiting(awaited);
+        if (life.Stage is NodeStage.Ready && mayLackSessions && missing.Count > 0 && _logged.Add(nameof(missing)))
+            node.Log.ServingWithout(string.Join("; ", missing));
+    }
+
+    private OwnCluster Here()
+    {
+        Member[] holders = [.. _state.Members.Where(HoldsSessions).Order(Member.AgeOrdering).Reverse()];
+        var isIn = holders.Any(member => member.UniqueAddress.Equals(_cluster.SelfUniqueAddress) && Stays(member));
+        var board = node.Board;
+        return new(
+            isIn ? ClusterMembers.IdOf(holders[^1].UniqueAddress) : null,
+            [.. holders.Select(member => ClusterMembers.IdOf(member.UniqueAddress))],
+            _state.Members.Select(member => member.Address.ToString()).ToHashSet(StringComparer.Ordinal),
+            board.Sessions.LiveCount + board.Former.Sum(life => life.Sessions.LiveCount))
+        {
+            Reachable = [.. holders.Except(_state.Unreachable).Where(Stays).Select(member => member.Address.ToString())],
+            IsReady = board.Standing.IsReady,
+            IsBringing = board.Former.Count > 0 || board.Standing.HasWhatOthersLack,
+        };
+    }
+
+    private bool HoldsSessions(Member member) => node.Settings.Role.Length == 0 || member.HasRole(node.Settings.Role);
+
+    private static bool Stays(Member member) => member.Status is not (MemberStatus.Down or MemberStatus.Exiting);
+
+    // Akka.NET has no exception type for this.
+    private static bool IsBarred(Exception? cause)
+    {
+        while (cause is not null && !cause.Message.Contains("quarantined", StringComparison.OrdinalIgnoreCase)) cause = cause.InnerException;
+        return cause is not null;
+    }
+
+    private static PortProbe ProbeOf(ActorSystem system, TimeProvider clock) => new(
+        Cluster.Cluster.Get(system).SelfAddress,
+        system.Settings.Config.GetBoolean($"{SystemRequirements.Transport}.dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork,
+        clock,
+        Dns.GetHostAddressesAsync);
+
+    private sealed class Tick
+    {
+        public static readonly Tick Instance = new();
+    }
+}

@@ -1,0 +1,179 @@
+namespace Akka.Sessions.Lifecycle;
+
+/// <summary>
+/// Decides the life of a node, from the start of its process to the end, through all actor systems that it has. Each method takes an
+/// event, and returns what the node does next, if anything. The caller performs that step, and passes in one event at a time.
+/// </summary>
+/// <param name="recovery">How the node comes back when its actor system has ended.</param>
+/// <param name="timeouts">How long it waits for nodes that don't answer.</param>
+internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeouts)
+{
+    /// <summary>How many actor systems in a row may fail before the node gives up.</summary>
+    public const int Attempts = 10;
+
+    /// <summary>An actor system that has run for so long doesn't count as a failed attempt, whatever ends it.</summary>
+    public static readonly TimeSpan Success = TimeSpan.FromMinutes(1);
+
+    // Null when this actor system has joined a cluster.
+    private JoinRules? _join;
+    private ReadinessRules _readiness = null!;
+    private MergeRules _merge = null!;
+    private TimeSpan _startedAt;
+    private IReadOnlyList<string> _destination = [];
+
+    public NodeStage Stage { get; private set; }
+
+    /// <summary>The host stops, so no other actor system follows.</summary>
+    public bool IsStopping { get; private set; }
+
+    /// <summary>Another actor system follows when this one has ended.</summary>
+    public bool WillRestart => recovery is Recovery.NewActorSystem && !IsStopping && Stage is not NodeStage.Failed;
+
+    /// <summary>The number of actor systems in a row that didn't start, or failed soon.</summary>
+    public int Failures { get; private set; }
+
+    /// <summary>What this node knows of the other nodes.</summary>
+    public KnownNodes Nodes { get; } = new(timeouts);
+
+    /// <summary>The other nodes that this node waits for, or serves without.</summary>
+    public Absences Absences { get; private set; } = Absences.WithoutCluster;
+
+    /// <summary>The pause after a number of failed attempts. It grows up to 30 s.</summary>
+    public static TimeSpan DelayAfter(int failures) => TimeSpan.FromSeconds(failures == 0 ? 0 : Math.Min(30, Math.Pow(2, failures - 1)));
+
+    /// <summary>Called when an actor system runs.</summary>
+    /// <param name="self">The card of this node, without a cluster.</param>
+    /// <param name="list">Its list of nodes.</param>
+    /// <param name="now">The uptime.</param>
+    public void OnStarted(ClusterCard self, ListedNodes list, TimeSpan now)
+    {
+        Nodes.BeginLife(self with { IsFixed = recovery is Recovery.None }, list);
+        (_join, _readiness, _merge) = (new(Nodes, timeouts, now, _destination), new(Nodes, timeouts, now), new(Nodes));
+        (Stage, _startedAt, _destination) = (IsStopping ? NodeStage.Draining : NodeStage.Joining, now, []);
+        Absences = Absences.WithoutCluster;
+    }
+
+    /// <summary>Called when another actor system could not be started.</summary>
+    public NodeStep? OnStartFailed() => Restart(Failures + 1);
+
+    /// <summary>Called each second, and after all news of the cluster or of another node.</summary>
+    public NodeStep? Decide(OwnCluster here, TimeSpan now)
+    {
+        if (Stage is not (NodeStage.Joining or NodeStage.Ready)) return null;
+        Nodes.OnCluster(here, now);
+        if (here.Addresses.Count == 0) return SeekCluster(now);
+        _join = null;
+        if (here.IsReady) Stage = NodeStage.Ready;
+        Absences = _readiness.AbsencesOf(here, hasBeenReady: Stage is NodeStage.Ready, now);
+        if (_merge.Destination(here, now) is not { } destination) return null;
+        if (recovery is Recovery.None) return new NodeStep.StayApart(destination[0]);
+        _destination = destination;
+        return Drain(new NodeStep.Drain(DrainReason.OtherCluster, destination[0]));
+    }
+
+    /// <summary>Called when the cluster has removed a member that could not be reached. That member may still be running.</summary>
+    public void OnRemoved(string address) => _merge.OnRemoved(address);
+
+    /// <summary>Called when the list has another address for this node.</summary>
+    public NodeStep? OnAddressChanged() => Stage is NodeStage.Joining or NodeStage.Ready && recovery is Recovery.NewActorSystem
+        ? Drain(new NodeStep.Drain(DrainReason.OtherAddress))
+        : null;
+
+    /// <summary>Called when the host stops. The host then drains the node, and lets it leave.</summary>
+    public void OnStopping()
+    {
+        IsStopping = true;
+        Stage = Stage switch
+        {
+            NodeStage.Joining or NodeStage.Ready => NodeStage.Draining,
+            NodeStage.Restarting => NodeStage.Stopped,
+            _ => Stage,
+        };
+    }
+
+    /// <summary>Called when the load balancer has had its time, and the other members have all commits.</summary>
+    public NodeStep? OnDrained()
+    {
+        if (Stage is not NodeStage.Draining) return null;
+        Stage = NodeStage.Leaving;
+        return IsStopping ? null : new NodeStep.EndSystem();
+    }
+
+    /// <summary>Called when the actor system has ended, or was removed from its cluster.</summary>
+    public NodeStep? OnEnded(EndCause cause, TimeSpan now)
+    {
+        var isMoving = Stage is NodeStage.Draining or NodeStage.Leaving;
+        if (IsStopping) return End(NodeStage.Stopped);
+        if (recovery is not Recovery.NewActorSystem)
+            return End(isMoving || cause is EndCause.Removed or EndCause.Failed ? NodeStage.Failed : NodeStage.Stopped);
+        if (cause is EndCause.Left) return End(NodeStage.Failed);
+        // The network decides how often a node is removed, so that is no reason to give up.
+        return Restart(isMoving || cause is EndCause.Removed || now - _startedAt >= Success ? 0 : Failures + 1);
+    }
+
+    /// <summary>Returns what this node tells other nodes about itself.</summary>
+    public ClusterCard CardOf(OwnCluster here)
+    {
+        var card = Nodes.Self with { Evidence = Nodes.Evidence, Sessions = here.Sessions, IsBringing = here.IsBringing };
+        // From the moment of the decision, so that no other node starts a cluster as well.
+        if (here.Addresses.Count == 0 && _join is { HasFounded: true }) return card with { Oldest = card.Member, Members = 1 };
+        return card with
+        {
+            Oldest = here.Oldest,
+            Members = _destination.Count > 0 ? 0 : here.Holders.Count,
+            Reachable = here.Reachable,
+            IsReady = here.IsReady,
+        };
+    }
+
+    /// <summary>Takes the card of another node. Returns the card to send back; null if the other node wants none.</summary>
+    public ClusterCard? OnCard(ClusterCard card, OwnCluster here, TimeSpan now)
+    {
+        var finding = Nodes.OnCard(card, now);
+        if (!card.IsQuestion) return null;
+        // Earlier releases would move into any cluster that they hear of.
+        return finding is Finding.Unconfirmed && card.Evidence is null ? Nodes.Self : CardOf(here);
+    }
+
+    /// <summary>Returns the addresses to ask. Until this node is ready, it also asks the members, or those of the cluster to join.</summary>
+    public IEnumerable<string> AddressesToAsk(OwnCluster here, TimeSpan now)
+    {
+        var outside = Nodes.Addresses.Where(address => !here.Addresses.Contains(Nodes.NameOf(address)));
+        var members = Stage is not NodeStage.Joining ? []
+            : here.Addresses.Count > 0 ? here.Holders.Select(member => member.Address)
+            : Nodes.Ours(now).SelectMany(node => node.Card!.Reachable);
+        return outside.Union(members, StringComparer.Ordinal).Where(address => address != Nodes.Self.Member.Address);
+    }
+
+    private NodeStep? SeekCluster(TimeSpan now)
+    {
+        // The cluster has removed this node, and its actor system ends in a moment.
+        if (_join is null) return null;
+        if (recovery is not Recovery.None && _join.IsShutOut(now, isRestartCheap: recovery is Recovery.NewActorSystem))
+            return Drain(new NodeStep.Drain(DrainReason.NotAdmitted));
+        var (step, awaited) = _join.Decide(now);
+        Absences = awaited is null ? Absences.WithoutCluster : Absences.WithoutCluster with { Awaited = awaited };
+        return step;
+    }
+
+    private NodeStep Drain(NodeStep step)
+    {
+        Stage = NodeStage.Draining;
+        return step;
+    }
+
+    private NodeStep? Restart(int failures)
+    {
+        Failures = failures;
+        if (IsStopping) return End(NodeStage.Stopped);
+        if (failures >= Attempts) return End(NodeStage.Failed);
+        Stage = NodeStage.Restarting;
+        return new NodeStep.Restart(DelayAfter(failures));
+    }
+
+    private NodeStep.GiveUp? End(NodeStage stage)
+    {
+        Stage = stage;
+        return stage is NodeStage.Failed ? new() : null;
+    }
+}

@@ -1,0 +1,105 @@
+namespace Akka.Sessions.Lifecycle;
+
+/// <summary>Where a node is in its life.</summary>
+internal enum NodeStage
+{
+    /// <summary>The first actor system doesn't run yet.</summary>
+    Starting,
+
+    /// <summary>The node looks for its cluster, or waits for sessions.</summary>
+    Joining,
+
+    /// <summary>The node has been ready in this actor system, so it waits for no other node any more.</summary>
+    Ready,
+
+    /// <summary>The node isn't ready, and hands over its commits. It still serves requests.</summary>
+    Draining,
+
+    /// <summary>The node leaves its cluster.</summary>
+    Leaving,
+
+    /// <summary>The actor system has ended, and another one follows.</summary>
+    Restarting,
+
+    /// <summary>The node has ended because its application wanted that.</summary>
+    Stopped,
+
+    /// <summary>The node has ended though the application still runs. Only a new process helps.</summary>
+    Failed,
+}
+
+/// <summary>How a node comes back when its actor system has ended.</summary>
+internal enum Recovery
+{
+    /// <summary>It doesn't, so it never ends its actor system to move to another cluster.</summary>
+    None,
+
+    /// <summary>The host stops, and an orchestrator starts the process again.</summary>
+    NewProcess,
+
+    /// <summary>The same process starts another actor system, which takes over the sessions.</summary>
+    NewActorSystem,
+}
+
+/// <summary>Why a node ends an actor system that works.</summary>
+internal enum DrainReason
+{
+    /// <summary>It moves to another cluster of its application.</summary>
+    OtherCluster,
+
+    /// <summary>The list has another address for it.</summary>
+    OtherAddress,
+
+    /// <summary>A cluster answers, but doesn't let it in with this identity.</summary>
+    NotAdmitted,
+}
+
+/// <summary>What <see cref="NodeLifecycle"/> wants the node to do.</summary>
+internal abstract record NodeStep
+{
+    /// <summary>Ask the node at this address to be let in, again and again.</summary>
+    internal sealed record Join(string Address) : NodeStep;
+
+    /// <summary>Don't ask to be let in any more.</summary>
+    internal sealed record StopJoining : NodeStep;
+
+    /// <summary>Start a cluster.</summary>
+    internal sealed record Found : NodeStep;
+
+    /// <summary>Drain the node, and then call <see cref="NodeLifecycle.OnDrained"/>.</summary>
+    internal sealed record Drain(DrainReason Reason, string? Other = null) : NodeStep;
+
+    /// <summary>End the membership, and the actor system with it.</summary>
+    internal sealed record EndSystem : NodeStep;
+
+    /// <summary>Start another actor system after this delay.</summary>
+    internal sealed record Restart(TimeSpan Delay) : NodeStep;
+
+    /// <summary>Report that the node should move to the cluster at this address, but can't.</summary>
+    internal sealed record StayApart(string Other) : NodeStep;
+
+    /// <summary>Report that this process has no sessions any more.</summary>
+    internal sealed record GiveUp : NodeStep;
+}
+
+/// <summary>How long a node waits before it goes on without another node.</summary>
+/// <param name="Long">For a node that may have sessions, and may be serving them.</param>
+/// <param name="FirstSeed">How long the first node of the list must find a port closed when its process has just started.</param>
+internal sealed record LifecycleTimeouts(TimeSpan Long, TimeSpan FirstSeed)
+{
+    /// <summary>How long a port must be closed. The port of a removed node is closed until its next actor system runs.</summary>
+    public static readonly TimeSpan Closed = TimeSpan.FromSeconds(8);
+
+    private static readonly TimeSpan Usual = TimeSpan.FromSeconds(30);
+
+    /// <summary>For a node that doesn't answer, if most other nodes do.</summary>
+    public TimeSpan Short => Long < Usual ? Long : Usual;
+
+    /// <summary>
+    /// A node can bring back its sessions within half of the retention of tombstones. If it finds nobody within a quarter, it starts a
+    /// cluster, and keeps its sessions.
+    /// </summary>
+    public static LifecycleTimeouts Of(SessionSettings settings, TimeSpan seedNodeTimeout) => new(
+        settings.TombstoneRetention / 4 > Closed ? settings.TombstoneRetention / 4 : Closed,
+        seedNodeTimeout < Closed ? seedNodeTimeout : Closed);
+}

@@ -1,0 +1,117 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Sessions.Wire.Format;
+using Google.Protobuf;
+
+namespace Akka.Sessions.Lifecycle;
+
+/// <summary>What a probe has found.</summary>
+/// <param name="Address">Where the probe went.</param>
+/// <param name="Begun">The uptime at which it began.</param>
+/// <param name="Finding">No answer, slow or closed.</param>
+/// <param name="Name">The address that the node there has for itself; null if it has not said that.</param>
+internal sealed record ProbeResult(Address Address, TimeSpan Begun, Finding Finding, Address? Name = null);
+
+/// <summary>
+/// Finds out who listens at an address. Akka.NET would log each address that it can't connect to, and wouldn't say whether anybody is
+/// there.
+/// </summary>
+/// <param name="self">The address of this node.</param>
+/// <param name="family">The kind of IP address to which Akka.NET connects if it has a name.</param>
+/// <param name="clock">The time.</param>
+/// <param name="resolve">Returns the IP addresses of a name.</param>
+internal sealed class PortProbe(
+    Address self, AddressFamily family, TimeProvider clock, Func<string, CancellationToken, Task<IPAddress[]>> resolve)
+{
+    private const string Scheme = "akka.";
+    private const string TlsScheme = "akka.ssl.tcp";
+
+    // The other side takes this question for a node's, so it comes from a name that no node has.
+    private const string Asker = "akka-sessions-question";
+    private const int LongestAnswer = 4096;
+
+    // A resolver tries several name servers for 5 s each.
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(20);
+
+    // The machine answers this, however busy the process is. After that time, a new attempt is quicker than the next retry of TCP.
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Begins a connection as Akka.NET does. In every release, each side then says what it calls itself, even if it drops all messages to
+    /// the address by which it was found.
+    /// </summary>
+    public async Task<ProbeResult> ProbeAsync(Address address)
+    {
+        var result = new ProbeResult(address, clock.GetUptime(), Finding.NoAnswer);
+        try
+        {
+            if (await AddressOfAsync(address.Host) is not { } ip) return result;
+            using var client = new TcpClient(ip.AddressFamily);
+            using var connecting = new CancellationTokenSource(ConnectTimeout, clock);
+            await client.ConnectAsync(ip, address.Port!.Value, connecting.Token);
+            result = result with { Finding = Finding.Slow };
+            // With TLS, only Akka.NET itself can go on.
+            if (self.Protocol == TlsScheme) return result with { Name = address };
+            using var asking = new CancellationTokenSource(AnswerTimeout, clock);
+            return await AskNameAsync(client.GetStream(), asking.Token) is { } name
+                ? result with { Name = name }
+                : result with { Finding = Finding.NoAnswer };
+        }
+        catch (OperationCanceledException)
+        {
+            return result;
+        }
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionRefused or SocketError.HostNotFound)
+        {
+            return result with { Finding = Finding.Closed };
+        }
+        catch (Exception e) when (e is SocketException or IOException or InvalidProtocolBufferException or ArgumentException)
+        {
+            // A proxy or another program has the port, and says nothing about the node.
+            return result with { Finding = Finding.NoAnswer };
+        }
+    }
+
+    // Akka.NET takes the last address of its family.
+    private async Task<IPAddress?> AddressOfAsync(string host)
+    {
+        if (IPAddress.TryParse(host, out var ip)) return ip;
+        using var lookup = new CancellationTokenSource(LookupTimeout, clock);
+        return (await resolve(host, lookup.Token).WaitAsync(lookup.Token)).LastOrDefault(found => found.AddressFamily == family);
+    }
+
+    private async Task<Address?> AskNameAsync(NetworkStream there, CancellationToken cancellationToken)
+    {
+        var origin = new RemotingAddress { System = Asker, Host = self.Host, Port = (uint)self.Port!.Value, Protocol = self.Protocol[Scheme.Length..] };
+        await WriteAsync(there, new() { Step = RemotingStep.Associate, Introduction = new() { Origin = origin, Incarnation = 1 } }, cancellationToken);
+        var answer = await ReadAsync(there, cancellationToken);
+        // Otherwise the other side would log that the connection has failed.
+        await WriteAsync(there, new() { Step = RemotingStep.ShutDown }, cancellationToken);
+        return answer?.Instruction?.Introduction?.Origin is { System.Length: > 0, Host.Length: > 0 } its
+            ? new(Scheme + its.Protocol, its.System, its.Host, (int)its.Port)
+            : null;
+    }
+
+    private static async Task WriteAsync(NetworkStream there, RemotingInstruction instruction, CancellationToken cancellationToken)
+    {
+        var message = new RemotingMessage { Instruction = instruction }.ToByteArray();
+        var frame = new byte[sizeof(int) + message.Length];
+        BinaryPrimitives.WriteInt32LittleEndian(frame, message.Length);
+        message.CopyTo(frame, sizeof(int));
+        await there.WriteAsync(frame, cancellationToken);
+    }
+
+    private static async Task<RemotingMessage?> ReadAsync(NetworkStream there, CancellationToken cancellationToken)
+    {
+        var length = new byte[sizeof(int)];
+        await there.ReadExactlyAsync(length, cancellationToken);
+        var size = BinaryPrimitives.ReadInt32LittleEndian(length);
+        if (size is <= 0 or > LongestAnswer) return null;
+        var message = new byte[size];
+        await there.ReadExactlyAsync(message, cancellationToken);
+        return RemotingMessage.Parser.ParseFrom(message);
+    }
+}

@@ -1,0 +1,110 @@
+namespace Akka.Sessions.Lifecycle;
+
+/// <summary>
+/// Decides whether a new member may serve. It may if its cluster is serving already. Otherwise it waits until every node that may have
+/// sessions has brought them, or is certainly not there. If it goes on after a timeout, it names the missing nodes.
+/// </summary>
+/// <param name="nodes">What is known of the other nodes.</param>
+/// <param name="timeouts">How long to wait for them.</param>
+/// <param name="begun">The uptime at which this actor system began.</param>
+internal sealed class ReadinessRules(KnownNodes nodes, LifecycleTimeouts timeouts, TimeSpan begun)
+{
+    // How long a node may be between two clusters.
+    private static readonly TimeSpan UnderWay = TimeSpan.FromSeconds(30);
+
+    // A node that starts or stops is silent for a moment.
+    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(5);
+
+    // The nodes that may have had sessions when this node went on without them.
+    private string[] _skipped = [];
+
+    /// <summary>Says what is wrong with a node that isn't a member, and what to do.</summary>
+    public static string Describe(KnownNode node) => $"the node at {node.Place} " + node.Finding switch
+    {
+        Finding.Closed => "is not running",
+        Finding.NoAnswer => "does not answer. Its machine may be off, or the network or the name server may be slow",
+        Finding.Slow => "does not answer yet. It may be starting, paused or overloaded, or only one of the two nodes uses TLS",
+        Finding.OtherName => $"{(node.HasSessions ? "has sessions, and its" : "has no sessions. Its")} actor system has another name than "
+            + $"this one. If it belongs to this application, set AkkaSessions:SystemName to \"{ListedNodes.SystemOf(node.Address)}\", and "
+            + "its sessions come along. Otherwise remove it from the list, and list no name that leads to it",
+        Finding.Unconfirmed => "has another list of nodes, so it may belong to another cluster. Perhaps a name server still gives an old "
+            + "address. If it belongs to this cluster, add an entry of its list to AkkaSessions:Nodes",
+        _ => "is not in this cluster yet",
+    };
+
+    /// <summary>Whether a node has sessions that it can't hand over until somebody changes the configuration.</summary>
+    public static bool HasSessionsOutOfReach(KnownNode node) => node is { Finding: Finding.OtherName or Finding.Unconfirmed, HasSessions: true };
+
+    public Absences AbsencesOf(OwnCluster here, bool hasBeenReady, TimeSpan now)
+    {
+        // Without a list, only the former members are known.
+        var expected = nodes.List.Addresses.Count > 0 || hasBeenReady ? nodes.List.Addresses : nodes.Addresses;
+        KnownNode[] outside = [.. nodes.At(expected.Where(address => !here.Addresses.Contains(nodes.NameOf(address))), now)];
+        var mustWait = !hasBeenReady && !nodes.Ours(now).Any(node => here.Holders.Contains(node.Card!.Member) && IsServing(node.Card));
+        _skipped = [.. outside.Where(node => (mustWait || IsSkipped(node)) && MayHaveSessions(node, now)).Select(node => node.Address)];
+        if (!hasBeenReady && !mustWait) _skipped = [];
+        return new(
+            mustWait ? AwaitedMember(here, now) ?? AwaitedOutside(outside, here, now) : null,
+            [.. outside.Where(node => here.Holders.Count == 1 || IsSkipped(node) || IsMissing(node, now)).Select(Describe)],
+            // After twice the timeout, a node that comes back leaves its sessions behind.
+            MayLackSessions: _skipped.Length > 0 && now - begun < timeouts.Long * 2);
+    }
+
+    private bool IsSkipped(KnownNode node) => _skipped.Contains(node.Address, StringComparer.Ordinal);
+
+    // Earlier releases don't say whether they are ready.
+    private bool IsServing(ClusterCard card) =>
+        card.IsOfApplicationOf(nodes.Self) && (card.IsReady || card is { Evidence: null, Sessions: > 0, IsBringing: false });
+
+    private bool IsMissing(KnownNode node, TimeSpan now) =>
+        node.Finding is not Finding.Closed && now - node.Since >= Moment && (node.HasSessions || nodes.PresenceOf(node, now) is Presence.Unknown);
+
+    private bool MayHaveSessions(KnownNode node, TimeSpan now) => node.Finding switch
+    {
+        Finding.Ours => node.HasSessions,
+        Finding.Barred => true,
+        _ => node.Finding is not Finding.Unconfirmed && nodes.PresenceOf(node, now) is Presence.Unknown,
+    };
+
+    private string? AwaitedMember(OwnCluster here, TimeSpan now)
+    {
+        foreach (var member in here.Holders.Where(member => member != nodes.Self.Member))
+        {
+            var node = nodes.At(member.Address, now);
+            if (node.Card is { } card && card.Member == member)
+            {
+                if (card.IsBringing && card.IsOfApplicationOf(nodes.Self)) return $"the node at {node.Place} still brings its sessions";
+            }
+            else if (node.Finding is not (Finding.WithoutCard or Finding.Closed) && now - begun < timeouts.Long)
+            {
+                return $"the node at {node.Place} has not said yet whether it brings sessions";
+            }
+        }
+
+        return null;
+    }
+
+    private string? AwaitedOutside(KnownNode[] outside, OwnCluster here, TimeSpan now)
+    {
+        var age = now - begun;
+        if (age < timeouts.Long && nodes.CardsWithin(UnderWay, now).FirstOrDefault(card => IsUnderWay(card, here)) is { } coming)
+            return $"the node at {ListedNodes.PlaceOf(coming.Member.Address)} has sessions, and is not in this cluster yet";
+        var awaited = Array.Find(outside, HasSessionsOutOfReach) ?? Array.Find(outside, node =>
+            nodes.PresenceOf(node, now) is Presence.Unknown && age < (node.Finding is Finding.Slow ? timeouts.Long : timeouts.Short));
+        return awaited is null ? null : Describe(awaited);
+    }
+
+    // If neither of two clusters can move, they stay apart, however long anybody waits.
+    private bool IsUnderWay(ClusterCard card, OwnCluster here) =>
+        card.Sessions > 0 && card.IsOfApplicationOf(nodes.Self) && !here.Holders.Contains(card.Member)
+        && (card.Oldest is null || !(nodes.Self.IsFixed && card.IsFixed));
+}
+
+/// <summary>The other nodes that a node waits for, or serves without.</summary>
+/// <param name="Awaited">Why the node isn't ready; null if it waits for no other node.</param>
+/// <param name="Missing">What is wrong with each node of the list that should be a member.</param>
+/// <param name="MayLackSessions">One of these nodes may still bring sessions.</param>
+internal sealed record Absences(string? Awaited, IReadOnlyList<string> Missing, bool MayLackSessions)
+{
+    public static readonly Absences WithoutCluster = new("the node looks for its cluster", [], MayLackSessions: true);
+}

@@ -1,0 +1,162 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Akka.Sessions.Simulation.Judge;
+using Xunit.Abstractions;
+
+namespace Akka.Sessions.Simulation.Lifecycle;
+
+/// <summary>
+/// The lives of nodes, with answers that are slow, lost or from another customer. LIFECYCLE_SEEDS says how many histories each test plays
+/// (100 by default), and LIFECYCLE_FIRST where to begin.
+/// </summary>
+[Collection(nameof(Simulated))]
+public sealed class LifecycleSeedsTests(ITestOutputHelper output)
+{
+    private static readonly TimeSpan Trouble = TimeSpan.FromMinutes(6);
+
+    [Fact]
+    public void Nodes_that_start_together_found_one_cluster_however_slow_they_are() => Play(world =>
+    {
+        (world.Slowness, world.Loss) = (world.Soon(4), world.Random.NextDouble() / 5);
+        var customer = WithServers(world.Random.Next(2, 6));
+        foreach (var address in customer.Addresses) world.After(world.Soon(15), () => world.Start(customer, address));
+
+        world.RunFor(TimeSpan.FromMinutes(2));
+        world.RequirePeace();
+
+        PlayedWorld.Require(world.Foundings == 1, $"{world.Foundings} clusters were founded");
+    });
+
+    [Fact]
+    public void After_crashes_and_cuts_all_nodes_are_in_one_cluster_in_the_end()
+    {
+        var moves = Play(world =>
+        {
+            if (world.Random.Next(2) == 0) (world.Slowness, world.Loss) = (world.Soon(3), world.Random.NextDouble() / 10);
+            var customer = WithServers(world.Random.Next(2, 7));
+            foreach (var address in customer.Addresses) world.After(world.Soon(20), () => world.Start(customer, address));
+            Repeat(world, 90, () => CrashOrCut(world, customer));
+
+            world.RunFor(Trouble);
+            foreach (var address in customer.Addresses) world.Start(customer, address);
+            world.RequirePeace();
+        });
+
+        Assert.True(moves > 0, "No cluster has ever moved into another one.");
+    }
+
+    [Fact]
+    public void Two_customers_stay_apart_though_their_pods_get_each_others_addresses() => Play(world =>
+    {
+        // A short name leads to other pods in each namespace. Then only the other pods tell a customer from the next one.
+        var isOneName = world.Random.Next(2) == 0;
+        Customer[] customers = [.. Enumerable.Range(0, 2).Select(number => new Customer([isOneName ? "shop:4053" : $"shop.{number}:4053"]))];
+        foreach (var customer in customers)
+        {
+            for (var pods = world.Random.Next(3, 5); pods > 0; pods--) StartPod(world, customer);
+        }
+
+        Repeat(world, 60, () =>
+        {
+            // The name server still has the address when the next pod gets it.
+            if (customers.Any(customer => customer.Addresses.Count != world.Running.Count(node => node.Customer == customer))) return;
+            foreach (var customer in customers.Where(_ => world.Random.Next(4) > 0))
+            {
+                var pods = world.Running.Where(node => node.Customer == customer).ToArray();
+                var pod = pods[world.Random.Next(pods.Length)];
+                pod.Kill();
+                world.After(world.Soon(5), () => StartPod(world, customer));
+                world.After(TimeSpan.FromSeconds(5) + world.Soon(60), () => customer.Addresses.Remove(pod.Address));
+            }
+        });
+
+        world.RunFor(Trouble);
+        world.RequirePeace();
+    });
+
+    [Fact]
+    public void A_node_that_does_not_reach_one_member_waits_outside_and_returns_once() => Play(world =>
+    {
+        var customer = WithServers(world.Random.Next(3, 6));
+        foreach (var address in customer.Addresses) world.After(world.Soon(5), () => world.Start(customer, address));
+        world.RunFor(TimeSpan.FromMinutes(1));
+        var pair = customer.Addresses.ToArray();
+        world.Random.Shuffle(pair);
+
+        world.Cuts.Add((pair[0], pair[1]));
+        world.RunFor(TimeSpan.FromSeconds(20) + world.Soon(400));
+        world.RequirePeace();
+
+        PlayedWorld.Require(world.Restarts == 1, $"nodes were removed {world.Restarts} times");
+    });
+
+    private static Customer WithServers(int count)
+    {
+        var list = ListedNodes.Of([.. Enumerable.Range(1, count).Select(PlayedWorld.AddressOf)]);
+        var customer = new Customer(list.Entries);
+        customer.Addresses.AddRange(list.Addresses);
+        return customer;
+    }
+
+    // There are hardly more addresses than pods.
+    private static void StartPod(PlayedWorld world, Customer customer)
+    {
+        var free = Enumerable.Range(1, 8).Select(PlayedWorld.AddressOf).Except(world.Running.Select(node => node.Address)).ToArray();
+        var address = free[world.Random.Next(free.Length)];
+        customer.Addresses.Add(address);
+        world.Start(customer, address);
+    }
+
+    private static void Repeat(PlayedWorld world, int seconds, Action fault) => world.After(world.Soon(seconds), () =>
+    {
+        if (world.Now > Trouble) return;
+        fault();
+        Repeat(world, seconds, fault);
+    });
+
+    private static void CrashOrCut(PlayedWorld world, Customer customer)
+    {
+        if (world.Random.Next(2) == 0)
+        {
+            foreach (var node in world.Running.Where(_ => world.Random.Next(3) == 0).ToArray())
+            {
+                node.Kill();
+                world.After(world.Soon(90), () => world.Start(customer, node.Address));
+            }
+
+            return;
+        }
+
+        var side = customer.Addresses.Where(_ => world.Random.Next(2) == 0).ToArray();
+        world.Cuts.UnionWith(side.SelectMany(one => customer.Addresses.Except(side).Select(other => (one, other))));
+        world.After(world.Soon(240), world.Cuts.Clear);
+    }
+
+    // Returns how often a node has moved.
+    private int Play(Action<PlayedWorld> history)
+    {
+        var (count, first) = (Setting("LIFECYCLE_SEEDS", 100), Setting("LIFECYCLE_FIRST", 1));
+        var failures = new ConcurrentBag<string>();
+        var moves = 0;
+        Parallel.For(first, first + count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
+        {
+            var world = new PlayedWorld(seed);
+            try
+            {
+                history(world);
+                Interlocked.Add(ref moves, world.Moves);
+            }
+            catch (BrokenPromiseException e)
+            {
+                failures.Add($"LIFECYCLE_FIRST={seed}: {e.Message}");
+            }
+        });
+
+        output.WriteLine($"{count} seeds from {first}: {moves} moves");
+        Assert.True(failures.IsEmpty, $"{failures.Count} failed:\n" + string.Join('\n', failures.Order(StringComparer.Ordinal).Take(10)));
+        return moves;
+    }
+
+    private static int Setting(string name, int otherwise) =>
+        int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var value) ? value : otherwise;
+}

@@ -1,0 +1,112 @@
+using Akka.Sessions.Simulation.Judge;
+using Akka.Sessions.Simulation.World;
+
+namespace Akka.Sessions.Simulation.Lifecycle;
+
+/// <summary>Processes on a network whose answers are slow or get lost, and their clusters.</summary>
+internal sealed class PlayedWorld
+{
+    private readonly VirtualTime _time = new();
+    private readonly Dictionary<string, PlayedNode> _nodes = [];
+    private readonly List<PlayedCluster> _clusters = [];
+    private readonly bool _doBothGoOn;
+    private int _incarnations;
+
+    public PlayedWorld(int seed)
+    {
+        Random = new(seed);
+        _doBothGoOn = Random.Next(2) == 0;
+        _time.Every(TimeSpan.FromSeconds(1), OnSecond);
+    }
+
+    public Random Random { get; }
+
+    public HashSet<(string, string)> Cuts { get; } = [];
+
+    /// <summary>The longest time that a message or a step of a probe takes.</summary>
+    public TimeSpan Slowness { get; set; } = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The share of messages that get lost.</summary>
+    public double Loss { get; set; }
+
+    public int Foundings { get; private set; }
+
+    /// <summary>How often a node ended an actor system that worked.</summary>
+    public int Moves { get; set; }
+
+    public int Restarts { get; set; }
+
+    public TimeSpan Now => _time.Now;
+
+    public IEnumerable<PlayedNode> Running => _nodes.Values.Where(node => !node.IsKilled);
+
+    public static string AddressOf(int machine) => $"akka.tcp://shop@10.0.0.{machine}:4053";
+
+    /// <exception cref="BrokenPromiseException">It doesn't hold.</exception>
+    public static void Require(bool holds, string broken)
+    {
+        if (!holds) throw new BrokenPromiseException(broken);
+    }
+
+    public int NextIncarnation() => ++_incarnations;
+
+    public TimeSpan Soon(int seconds) => TimeSpan.FromMilliseconds(Random.Next(seconds * 1000));
+
+    public TimeSpan Delay() => Slowness * Random.NextDouble();
+
+    public void After(TimeSpan time, Action action) => _time.After(time, action);
+
+    public void RunFor(TimeSpan time) => _time.RunUntil(Now + time);
+
+    public bool IsCut(string one, string other) => Cuts.Contains((one, other)) || Cuts.Contains((other, one));
+
+    public bool IsLost(string from, string to) => IsCut(from, to) || Random.NextDouble() < Loss;
+
+    public PlayedLife? At(string address) => _nodes.GetValueOrDefault(address)?.Life;
+
+    /// <summary>Starts a process, unless one runs at that address.</summary>
+    public void Start(Customer customer, string address)
+    {
+        if (_nodes.GetValueOrDefault(address) is not { IsKilled: false }) (_nodes[address] = new(this, customer, address)).Start();
+    }
+
+    public PlayedCluster Found(PlayedLife founder)
+    {
+        Foundings++;
+        _clusters.Add(new(this, founder));
+        return _clusters[^1];
+    }
+
+    /// <summary>Ends all faults. Then each customer must soon have one healthy cluster, and keep it.</summary>
+    public void RequirePeace()
+    {
+        Cuts.Clear();
+        (Slowness, Loss) = (TimeSpan.FromMilliseconds(20), 0);
+        RunFor(TimeSpan.FromMinutes(4));
+        foreach (var nodes in Running.GroupBy(node => node.Customer))
+        {
+            var clusters = nodes.Select(node => node.Life?.Cluster).Distinct().ToArray();
+            Require(
+                clusters is [{ } cluster] && cluster.Members.Count == nodes.Count()
+                    && nodes.All(node => node.Lifecycle is { Stage: NodeStage.Ready, Absences: { Missing: [], MayLackSessions: false } }),
+                $"without faults there are {string.Join(" and ", clusters.AsEnumerable())} of {nodes.Count()} nodes: "
+                    + string.Join(", ", nodes.Select(node => $"{node.Lifecycle.Stage} {node.Lifecycle.Absences.Awaited}")));
+        }
+
+        var restarts = Restarts;
+        RunFor(TimeSpan.FromSeconds(90));
+        Require(Restarts == restarts, "nodes still go from cluster to cluster");
+    }
+
+    private void OnSecond()
+    {
+        foreach (var cluster in _clusters.ToArray())
+        {
+            if (cluster.Split(_doBothGoOn) is not { } parts) continue;
+            _clusters.Remove(cluster);
+            _clusters.AddRange(parts);
+        }
+
+        foreach (var node in _nodes.Values) node.Life?.OnSecond();
+    }
+}

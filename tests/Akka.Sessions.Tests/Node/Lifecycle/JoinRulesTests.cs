@@ -1,0 +1,117 @@
+using static Akka.Sessions.Tests.Generators.SomeMembers;
+
+namespace Akka.Sessions.Tests.Lifecycle;
+
+public sealed class JoinRulesTests
+{
+    [Theory]
+    [InlineData((int)Finding.Closed, 9)]
+    [InlineData((int)Finding.NoAnswer, 30)]
+    [InlineData((int)Finding.Slow, 150)]
+    public void A_node_founds_a_cluster_soon_only_if_the_node_before_it_is_certainly_not_there(int finding, int second)
+    {
+        var b = new LifeOfB(A, B, C);
+        b.Finds(A, (Finding)finding);
+        b.Answers(b.CardOf(C));
+
+        Assert.Equal((new NodeStep.Found(), second), b.Run(200));
+    }
+
+    [Fact]
+    public void Even_the_first_node_waits_long_if_half_of_the_nodes_are_silent_and_says_for_whom()
+    {
+        var b = new LifeOfB(B, C);
+
+        Assert.Null(b.Run(149).Step);
+        Assert.Contains("10.0.0.3:4053 does not answer", b.Awaited, StringComparison.Ordinal);
+        Assert.Equal(new NodeStep.Found(), b.Run(1).Step);
+    }
+
+    [Theory]
+    [InlineData("10 m", 150)]
+    [InlineData("20 s", 8)]
+    public void The_long_timeout_is_a_quarter_of_the_retention_but_leaves_other_nodes_the_time_to_start(string retention, int seconds) =>
+        Assert.Equal(seconds, LifecycleTimeouts.Of(SettingsTests.Read($"tombstone-retention = {retention}"), default).Long.TotalSeconds);
+
+    [Fact]
+    public void A_node_leaves_the_founding_to_a_node_before_it()
+    {
+        var b = new LifeOfB(A, B);
+        b.Answers(b.CardOf(A));
+
+        Assert.Null(b.Run(400).Step);
+    }
+
+    [Fact]
+    public void If_each_list_names_the_other_node_first_the_lower_address_founds()
+    {
+        var b = new LifeOfB(C, B);
+        b.Answers(b.CardOf(C) with { Evidence = b.CardOf(C).Evidence! with { FoundingOrder = 1 } });
+
+        Assert.Equal((new NodeStep.Found(), 1), b.Run(1));
+    }
+
+    [Fact]
+    public void From_its_decision_on_a_founder_says_that_it_has_a_cluster()
+    {
+        var b = new LifeOfB(B);
+
+        Assert.Equal(new NodeStep.Found(), b.Run(1).Step);
+        Assert.Equal(B, b.Life.CardOf(b.Here).Oldest);
+    }
+
+    [Fact]
+    public void A_node_founds_no_cluster_while_its_join_is_under_way_and_starts_anew_if_nobody_lets_it_in()
+    {
+        var b = new LifeOfB(B, C);
+        b.Answers(b.CardOf(C) with { Oldest = C, Members = 1 });
+
+        Assert.Equal((new NodeStep.Join(C.Address), 1), b.Run(1));
+        Assert.Equal((new NodeStep.Drain(DrainReason.NotAdmitted), 61), b.Run(400));
+    }
+
+    [Fact]
+    public void A_node_joins_another_one_by_the_name_that_this_one_has_for_itself()
+    {
+        var b = new LifeOfB(A, B);
+        b.Answers(new(A with { Address = "akka.tcp://shop@web1:4053" }, "shop") { Oldest = A, Members = 1 }, at: A.Address);
+
+        Assert.Equal(new NodeStep.Join("akka.tcp://shop@web1:4053"), b.Run(1).Step);
+    }
+
+    [Fact]
+    public void A_node_joins_a_cluster_only_when_it_reaches_all_its_members()
+    {
+        var b = new LifeOfB(A, B, C);
+        b.Answers(b.CardOf(A) with { Oldest = A, Members = 2, Reachable = [A.Address, C.Address] });
+
+        Assert.Null(b.Run(400).Step);
+        Assert.Contains("10.0.0.3:4053, which is in the cluster", b.Awaited, StringComparison.Ordinal);
+
+        b.Finds(C, Finding.Closed);
+        Assert.Equal(new NodeStep.Join(A.Address), b.Run(1).Step);
+    }
+
+    [Fact]
+    public void A_node_without_cards_is_asked_to_let_this_node_in_until_it_turns_out_to_belong_to_another_cluster()
+    {
+        var b = new LifeOfB(A, B);
+        b.AnswersWithoutCard(A);
+        Assert.Equal((new NodeStep.Join(A.Address), 3), b.Run(10));
+
+        b.Answers(new(A, "shop") { Evidence = new(["other:4053"], [A.Address], [1]), Oldest = A, Members = 1 });
+
+        Assert.Equal(new NodeStep.StopJoining(), b.Run(1).Step);
+    }
+
+    [Fact]
+    public void A_closed_port_counts_for_nothing_if_the_node_has_answered_since()
+    {
+        var b = new LifeOfB(A, B);
+        b.Life.OnCard(b.CardOf(A), b.Here, TimeSpan.FromSeconds(2));
+
+        b.Life.Nodes.OnProbe(A.Address, Finding.Closed, name: null, begun: TimeSpan.FromSeconds(1));
+
+        Assert.Equal(Finding.Ours, b.Life.Nodes.At(A.Address, TimeSpan.FromSeconds(3)).Finding);
+    }
+}

@@ -1,0 +1,68 @@
+using static Akka.Sessions.Tests.Generators.SomeMembers;
+
+namespace Akka.Sessions.Tests.Lifecycle;
+
+/// <summary>The life cycle of node B, whose time passes second by second. Each second, the other nodes answer as a test has said.</summary>
+internal sealed class LifeOfB
+{
+    public static readonly LifecycleTimeouts Timeouts = new(TimeSpan.FromSeconds(150), TimeSpan.FromSeconds(5));
+
+    private readonly Dictionary<string, Action> _answers = [];
+    private readonly ListedNodes _list;
+
+    public LifeOfB(params MemberId[] listed)
+        : this(ListOf(listed))
+    {
+    }
+
+    public LifeOfB(ListedNodes list, Recovery recovery = Recovery.NewActorSystem)
+    {
+        (_list, Life) = (list, new(recovery, Timeouts));
+        Life.OnStarted(new(B, "shop"), list, Now);
+    }
+
+    public NodeLifecycle Life { get; }
+
+    public TimeSpan Now { get; private set; }
+
+    public OwnCluster Here { get; set; } = ClusterOf();
+
+    public string? Awaited => Life.Absences.Awaited;
+
+    public static ListedNodes ListOf(params MemberId[] listed) => ListedNodes.Of([.. listed.Select(member => member.Address)]);
+
+    /// <param name="holders">The youngest first.</param>
+    public static OwnCluster ClusterOf(params MemberId[] holders) =>
+        new(holders.Length > 0 ? holders[^1] : null, holders, holders.Select(member => member.Address).ToHashSet(), Sessions: 0);
+
+    /// <summary>Returns the card of a node with the same list, which is in no cluster.</summary>
+    public ClusterCard CardOf(MemberId member) => new(member, "shop")
+    {
+        Evidence = new(_list.Entries, _list.Addresses, [ClusterEvidence.HashOf(member)]) { FoundingOrder = Life.Nodes.PositionOf(member.Address) },
+    };
+
+    public void Answers(ClusterCard card, string? at = null) => _answers[at ?? card.Member.Address] = () =>
+    {
+        Life.Nodes.OnProbe(at ?? card.Member.Address, Finding.Slow, card.Member.Address, Now);
+        Life.OnCard(card, Here, Now);
+    };
+
+    public void AnswersWithoutCard(MemberId member) =>
+        _answers[member.Address] = () => Life.Nodes.OnAnswerWithoutCard(member.Address, hasSessions: false, Now);
+
+    public void Finds(MemberId member, Finding finding) =>
+        _answers[member.Address] = () => Life.Nodes.OnProbe(member.Address, finding, name: null, Now);
+
+    /// <summary>Returns the first step within that time, and the second in which it came.</summary>
+    public (NodeStep? Step, int Second) Run(int seconds)
+    {
+        for (var end = Now + TimeSpan.FromSeconds(seconds); Now < end;)
+        {
+            Now += TimeSpan.FromSeconds(1);
+            foreach (var answer in _answers.Values) answer();
+            if (Life.Decide(Here, Now) is { } step) return (step, (int)Now.TotalSeconds);
+        }
+
+        return default;
+    }
+}

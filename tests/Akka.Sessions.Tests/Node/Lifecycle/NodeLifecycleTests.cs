@@ -1,0 +1,110 @@
+using static Akka.Sessions.Tests.Generators.SomeMembers;
+using static Akka.Sessions.Tests.Lifecycle.LifeOfB;
+
+namespace Akka.Sessions.Tests.Lifecycle;
+
+public sealed class NodeLifecycleTests
+{
+    [Theory]
+    [InlineData("NewActorSystem", "Removed", "Restarting")]
+    [InlineData("NewActorSystem", "Failed", "Restarting")]
+    [InlineData("NewActorSystem", "Left", "Failed")]
+    [InlineData("NewProcess", "Removed", "Failed")]
+    [InlineData("None", "Failed", "Failed")]
+    [InlineData("None", "Left", "Stopped")]
+    [InlineData("None", "Terminated", "Stopped")]
+    public void What_follows_the_end_of_an_actor_system_depends_on_its_cause_and_its_owner(string recovery, string cause, string stage)
+    {
+        var life = new LifeOfB(ListOf(B), Enum.Parse<Recovery>(recovery)).Life;
+
+        life.OnEnded(Enum.Parse<EndCause>(cause), default);
+
+        Assert.Equal(stage, life.Stage.ToString());
+    }
+
+    [Theory]
+    [InlineData("Removed", "Restarting")]
+    [InlineData("Failed", "Failed")]
+    public void A_node_gives_up_after_ten_failures_but_never_because_it_was_removed(string cause, string stage)
+    {
+        var life = new LifeOfB(B).Life;
+
+        for (var attempt = 0; attempt < NodeLifecycle.Attempts; attempt++)
+        {
+            life.OnStarted(new(B, "shop"), ListOf(B), default);
+            life.OnEnded(Enum.Parse<EndCause>(cause), TimeSpan.FromSeconds(20));
+        }
+
+        Assert.Equal(stage, life.Stage.ToString());
+    }
+
+    [Fact]
+    public void A_node_whose_host_stops_during_a_move_neither_downs_itself_nor_restarts()
+    {
+        var life = new LifeOfB(B).Life;
+        Assert.IsType<NodeStep.Drain>(life.OnAddressChanged());
+
+        life.OnStopping();
+
+        Assert.Null(life.OnDrained());
+        Assert.Null(life.OnEnded(EndCause.Removed, default));
+        Assert.Equal(NodeStage.Stopped, life.Stage);
+    }
+
+    [Fact]
+    public void The_next_node_moves_when_the_one_before_has_had_the_time_to_bring_its_sessions()
+    {
+        var b = new LifeOfB(A, B, C) { Here = ClusterOf(A, B) };
+        b.Answers(b.CardOf(C) with { Oldest = C, Members = 5, Sessions = 7 });
+        Assert.Null(b.Run(6).Step);
+
+        b.Here = ClusterOf(B);
+
+        Assert.Equal((new NodeStep.Drain(DrainReason.OtherCluster, C.Address), 7 + 15), b.Run(100));
+    }
+
+    [Fact]
+    public void A_single_card_moves_no_node()
+    {
+        var b = new LifeOfB(B, C) { Here = ClusterOf(B) };
+
+        b.Life.OnCard(b.CardOf(C) with { Oldest = C, Members = 5, Sessions = 7 }, b.Here, b.Now);
+
+        Assert.Null(b.Run(100).Step);
+    }
+
+    [Fact]
+    public void A_cluster_notices_that_one_of_its_members_is_in_another_cluster()
+    {
+        var b = new LifeOfB(B, C) { Here = ClusterOf(C, B) };
+
+        b.Answers(b.CardOf(C) with { Oldest = C, Members = 1, Sessions = 7, Reachable = [C.Address] });
+
+        Assert.Equal(new NodeStep.Drain(DrainReason.OtherCluster, C.Address), b.Run(100).Step);
+    }
+
+    [Fact]
+    public void Nobody_moves_to_another_application_that_has_the_same_list()
+    {
+        var b = new LifeOfB(B, C) { Here = ClusterOf(B) };
+
+        b.Answers(b.CardOf(C) with { ContextName = "admin", Oldest = C, Members = 5, Sessions = 7 });
+
+        Assert.Null(b.Run(100).Step);
+    }
+
+    [Fact]
+    public void A_former_member_is_looked_for_for_a_day_unless_it_has_left_and_a_listed_node_for_ever()
+    {
+        var b = new LifeOfB(A, B) { Here = ClusterOf(D, C, A, B) with { IsReady = true } };
+        b.Run(1);
+        var alone = ClusterOf(B);
+        b.Life.Nodes.OnLeft(D.Address);
+
+        b.Life.Decide(alone, TimeSpan.FromDays(1));
+        Assert.Equal([A.Address, C.Address], b.Life.AddressesToAsk(alone, b.Now));
+
+        b.Life.Decide(alone, TimeSpan.FromDays(1) + b.Now);
+        Assert.Equal([A.Address], b.Life.AddressesToAsk(alone, b.Now));
+    }
+}

@@ -1,0 +1,55 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+
+namespace Akka.Sessions.Tests.Lifecycle;
+
+public sealed class PortProbeTests : IDisposable
+{
+    private readonly FakeTimeProvider _clock = new();
+    private readonly Socket _port = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly TaskCompletionSource<IPAddress[]> _lookup = new();
+
+    public PortProbeTests() => _port.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+
+    [Fact]
+    public async Task A_slow_name_server_does_not_use_up_the_time_for_the_connection()
+    {
+        var probing = ProbeAsync();
+
+        _clock.Advance(TimeSpan.FromSeconds(15));
+        _lookup.SetResult([IPAddress.Loopback]);
+
+        Assert.Equal(Finding.Closed, (await probing).Finding);
+    }
+
+    [Fact]
+    public async Task A_name_server_that_does_not_answer_says_nothing_about_the_node()
+    {
+        var probing = ProbeAsync();
+
+        _clock.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(Finding.NoAnswer, (await probing).Finding);
+    }
+
+    [Fact]
+    public async Task A_node_is_asked_at_the_address_that_Akka_NET_would_use()
+    {
+        _port.Listen();
+        _lookup.SetResult([IPAddress.IPv6Loopback, IPAddress.Loopback, IPAddress.IPv6Loopback]);
+
+        var probing = ProbeAsync();
+        using var accepted = await _port.AcceptAsync();
+        await accepted.ReceiveAsync(new byte[1]);
+        _clock.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(Finding.Slow, (await probing).Finding);
+    }
+
+    public void Dispose() => _port.Dispose();
+
+    private Task<ProbeResult> ProbeAsync() =>
+        new PortProbe(Address.Parse("akka.tcp://shop@127.0.0.1:4053"), AddressFamily.InterNetwork, _clock, (_, _) => _lookup.Task)
+            .ProbeAsync(new("akka.tcp", "shop", "web1", ((IPEndPoint)_port.LocalEndPoint!).Port));
+}

@@ -1,0 +1,97 @@
+using static Akka.Sessions.Tests.Generators.SomeMembers;
+using static Akka.Sessions.Tests.Lifecycle.LifeOfB;
+
+namespace Akka.Sessions.Tests.Lifecycle;
+
+public sealed class ReadinessRulesTests
+{
+    [Theory]
+    [InlineData((int)Finding.Closed, 9, false)]
+    [InlineData((int)Finding.NoAnswer, 30, true)]
+    [InlineData((int)Finding.Slow, 150, true)]
+    public void A_node_that_is_alone_waits_for_each_node_of_its_list_and_then_names_it_as_missing(int finding, int second, bool mayLack)
+    {
+        var b = new LifeOfB(A, B) { Here = ClusterOf(B) };
+        b.Finds(A, (Finding)finding);
+
+        b.Run(second - 1);
+        Assert.Contains("10.0.0.1:4053", b.Awaited, StringComparison.Ordinal);
+        b.Run(1);
+        Assert.Null(b.Awaited);
+
+        b.Here = b.Here with { IsReady = true };
+        b.Run(1);
+        Assert.Contains("10.0.0.1:4053", Assert.Single(b.Life.Absences.Missing), StringComparison.Ordinal);
+        Assert.Equal(mayLack, b.Life.Absences.MayLackSessions);
+    }
+
+    [Fact]
+    public void A_node_that_joins_a_serving_cluster_waits_for_no_other_node_but_names_a_silent_one()
+    {
+        var b = new LifeOfB(A, B, C, D) { Here = ClusterOf(B, A) };
+        b.Answers(b.CardOf(A) with { Oldest = A, IsReady = true });
+        b.Finds(C, Finding.NoAnswer);
+        b.Finds(D, Finding.Closed);
+
+        b.Run(1);
+        Assert.Null(b.Awaited);
+
+        b.Run(5);
+        Assert.Contains("10.0.0.3:4053", Assert.Single(b.Life.Absences.Missing), StringComparison.Ordinal);
+        Assert.False(b.Life.Absences.MayLackSessions);
+    }
+
+    [Fact]
+    public void A_node_that_brings_sessions_waits_for_the_other_nodes_that_bring_theirs()
+    {
+        var b = new LifeOfB(A, B) { Here = ClusterOf(B) with { Sessions = 7, IsBringing = true } };
+        var card = b.CardOf(A) with { Sessions = 7, IsBringing = true };
+        b.Answers(card);
+        b.Run(40);
+        Assert.Contains("has sessions, and is not in this cluster yet", b.Awaited, StringComparison.Ordinal);
+
+        b.Here = ClusterOf(A, B) with { Sessions = 7 };
+        b.Run(200);
+        Assert.Contains("still brings its sessions", b.Awaited, StringComparison.Ordinal);
+
+        b.Answers(card with { Oldest = B, IsBringing = false, Reachable = [A.Address, B.Address] });
+        b.Run(1);
+        Assert.Null(b.Awaited);
+    }
+
+    [Fact]
+    public void A_node_that_had_sessions_is_awaited_while_it_may_be_between_two_actor_systems()
+    {
+        var b = new LifeOfB(A, B) { Here = ClusterOf(B) };
+        b.Answers(b.CardOf(A) with { Sessions = 7 });
+        b.Run(1);
+        b.Finds(A, Finding.Closed);
+
+        b.Run(30);
+        Assert.NotNull(b.Awaited);
+        b.Run(1);
+        Assert.Null(b.Awaited);
+    }
+
+    [Fact]
+    public void A_renamed_application_stays_not_ready_though_a_request_has_begun_a_session()
+    {
+        var b = new LifeOfB(A, B) { Here = ClusterOf(B) with { Sessions = 1 } };
+        b.Answers(new(A with { Address = "akka.tcp://store@10.0.0.1:4053" }, "shop") { Sessions = 7 }, at: A.Address);
+
+        b.Run(1000);
+
+        Assert.Contains("SystemName to \"store\"", b.Awaited, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Nobody_waits_for_a_cluster_that_can_move_no_more_than_this_one()
+    {
+        var b = new LifeOfB(ListOf(A, B), Recovery.None) { Here = ClusterOf(B) };
+        b.Answers(b.CardOf(A) with { Oldest = A, Members = 1, Sessions = 7, IsFixed = true });
+
+        b.Run(1);
+
+        Assert.Null(b.Awaited);
+    }
+}
