@@ -13,6 +13,9 @@ internal sealed class Counters(SimulatedWorld world)
 
     private readonly List<Update> _updates = [];
 
+    // All members that had these counters were gone or removed, and others have begun them anew. A removed one may still bring the first.
+    private readonly HashSet<SessionId> _begunTwice = [];
+
     public int Acknowledged => _updates.Count(update => update.IsAcknowledged);
 
     public static string[] Read(SimulatedMember member, SessionId session) =>
@@ -23,9 +26,11 @@ internal sealed class Counters(SimulatedWorld world)
     /// <summary>Commits the counter that was read, raised by one.</summary>
     public Task<CommitReceipt> Raise(SimulatedMember member, SessionId session, string[] read)
     {
+        if (read is [] && _updates.Exists(earlier => earlier.Session == session && earlier.IsAcknowledged)) _begunTwice.Add(session);
         var update = new Update($"{_updates.Count}", session, member, world.Time.Now, new(CommitLevel.Majority))
         {
             IsOfRemoved = !world.Cluster.IsMember(member.Id) && member.Board.Counted > 0,
+            IsOfSecondCounter = _begunTwice.Contains(session),
         };
         _updates.Add(update);
         member.Board.Sessions.TryGet(session, out var handle);
@@ -49,7 +54,7 @@ internal sealed class Counters(SimulatedWorld world)
     // An acknowledged update may only be lost together with the member that made it.
     private void NoneIsLost()
     {
-        var kept = _updates.Where(update => update.IsAcknowledged && update.By.IsAlive);
+        var kept = _updates.Where(update => update is { IsAcknowledged: true, By.IsAlive: true, IsOfSecondCounter: false });
         foreach (var made in kept.GroupBy(update => (update.By, update.Session)))
         {
             var counter = Read(made.Key.By, made.Key.Session);
@@ -67,6 +72,8 @@ internal sealed class Counters(SimulatedWorld world)
     {
         /// <summary>The others had removed its member.</summary>
         public bool IsOfRemoved { get; init; }
+
+        public bool IsOfSecondCounter { get; init; }
 
         public bool IsAcknowledged => Commit.Task is { IsCompletedSuccessfully: true, Result.IsSatisfied: true };
     }

@@ -15,6 +15,10 @@ public sealed class LeaseSeedsTests(ITestOutputHelper output)
     public void Whatever_happens_a_lease_has_one_holder_and_no_update_is_lost() =>
         output.WriteLine(_run.Play(SeedRun.Setting("LEASE_SEEDS", 200)));
 
+    [Theory]
+    [InlineData(542)] // a missing batch counted as found, though everyone who had it had gone out of reach
+    public void A_seed_with_leases_that_once_failed_holds(int seed) => LeasePlay.Play(seed, trace: null);
+
     [Fact]
     public void The_seeds_with_leases_acknowledge_enough_updates_to_test_something() =>
         Assert.InRange(Enumerable.Range(1, 10).Sum(seed => LeasePlay.Play(seed, trace: null).Judged), 500, long.MaxValue);

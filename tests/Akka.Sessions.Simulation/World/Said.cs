@@ -14,6 +14,8 @@ internal static class Said
         ExpiryVote { Vetoes: [] } vote => $"round {vote.Round}: yes",
         ExpiryVote vote => $"round {vote.Round}: not {string.Join(", ", vote.Vetoes.Select(veto => $"{veto.Id}, idle for {veto.IdleFor.TotalSeconds:0.000} s"))}",
         ExpiryVerdict verdict => $"round {verdict.Round}: these live on: {Ids(verdict.Spared)}",
+        LeaseGrant grant =>
+            $"{grant.Lease} has {grant.Session} after {string.Join(", ", grant.Written.Select(mark => $"{mark.Stream} to {mark.Number}"))}",
         Fragment fragment => $"fragment {fragment.Index + 1} of {fragment.Count}",
         _ => message.ToString() ?? message.GetType().Name,
     };

@@ -108,7 +108,9 @@ internal sealed class LostBatches(
     {
         var number = asked.Select(member => streams.Cursors.Of(member, inbox.Stream)).Append(inbox.Delivered).Max();
         var isKnown = _sought.TryGetValue(inbox.Stream, out var sought);
-        if (isKnown && sought!.HasLeft == hasLeft && (number <= sought.Number || inbox.Compared < sought.Number)) return sought;
+        // The member that had the last one may be out of reach now, too. Comparing with the rest would not find it.
+        if (isKnown && sought!.HasLeft == hasLeft && (inbox.Compared < sought.Number ? number >= sought.Number : number <= sought.Number))
+            return sought;
         return _sought[inbox.Stream] = new(number, equality.Now, hasLeft, isKnown ? sought!.LostAt : Now);
     }
 

@@ -72,11 +72,7 @@ internal sealed class MemberStreams(GroupSurroundings group, Completeness comple
         if (Inboxes.TryGetValue(stream, out var inbox)) return inbox;
         // A later version may have streams for some members only.
         if (stream.Stream != StreamId.Everyone) return null;
-        if (!View.TryFind(stream.Origin, out var origin) || !Holders.IsMet(origin.Value)) return null;
-        // Published at once: from now on, a request with a token of this origin has something to wait for.
-        var opened = Open(stream);
-        Board.Applied.Publish(stream.Origin, opened.Cursor);
-        return opened;
+        return View.TryFind(stream.Origin, out var origin) && Holders.IsMet(origin.Value) ? Open(stream) : null;
     }
 
     /// <summary>Called when this member has applied more of a stream.</summary>
@@ -154,7 +150,10 @@ internal sealed class MemberStreams(GroupSurroundings group, Completeness comple
     private Inbox Open(StreamId stream)
     {
         var limits = InboxLimits.Default with { RepairRetry = Settings.Replication.RepairInterval };
-        return Inboxes[stream] = new(stream, completeness.IsTransferred ? _starts.GetValueOrDefault(stream) : null, limits);
+        var inbox = Inboxes[stream] = new(stream, completeness.IsTransferred ? _starts.GetValueOrDefault(stream) : null, limits);
+        // Published at once: from now on, a request with a token of this origin has something to wait for.
+        Board.Applied.Publish(stream.Origin, inbox.Cursor);
+        return inbox;
     }
 
     // What the origin has not sent again when it leaves, nobody else does.

@@ -142,6 +142,18 @@ public sealed class JoiningTests : ILogger
     }
 
     [Fact]
+    public void A_later_commit_of_a_member_that_it_only_knows_from_others_is_waited_for()
+    {
+        _b.Cursors.Add(new(new(C.Incarnation), 50));
+        _a.See(new ViewMember(B), Unreachable(C));
+
+        Answers.To(_a, _b);
+
+        Assert.True(_a.Board.Standing.IsTransferred);
+        Assert.False(_a.Board.Applied.Covers([new(C.Incarnation, 51)]));
+    }
+
+    [Fact]
     public void No_cursor_covers_what_died_with_the_members_that_had_it()
     {
         _b.Cursors.Add(new(new(C.Incarnation), 50));

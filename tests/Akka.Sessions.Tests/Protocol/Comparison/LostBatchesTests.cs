@@ -177,6 +177,19 @@ public sealed class LostBatchesTests
         Assert.Equal([null], written);
     }
 
+    [Fact]
+    public void A_batch_does_not_count_as_found_when_the_members_that_have_it_go_out_of_reach()
+    {
+        _a.Tell(new Cursors(B, 0, [new(OfD, 9)]), B);
+        _a.See(new ViewMember(B), new ViewMember(C), Unreachable(D));
+        _a.Tick();
+
+        _a.See(Unreachable(B), Unreachable(C), Unreachable(D));
+        _a.Tick();
+
+        Assert.False(_a.Board.Applied.Covers([new(D.Incarnation, 9)]));
+    }
+
     private void Report(params MemberId[] members)
     {
         foreach (var member in members) _a.Tell(new Cursors(member, 0, [new(OfD, 9)]), member);
