@@ -205,6 +205,9 @@ public interface ISessionManager
     /// True if all nodes have memory for new sessions (<c>akka.sessions.max-memory</c>). Cheaper than <see cref="Status"/>.
     /// </summary>
     bool HasRoom => true;
+
+    /// <summary>True if a node that this one doesn't reach may be serving requests: it is unreachable, or was removed lately.</summary>
+    internal bool IsApart => false;
 }
 
 /// <summary>The result of <see cref="ISessionManager.FindAsync"/>.</summary>

@@ -26,6 +26,9 @@ internal sealed record ManagerSurroundings(
     /// <summary>A probe encrypted with the shared keys, so that others can compare theirs; empty if there are no such keys.</summary>
     public byte[] Shown { get; init; } = [];
 
+    /// <summary>This member's proposal for <see cref="ManagerBoard.IdSecret"/>. An older proposal sorts before a newer one.</summary>
+    public string? IdSecret { get; init; }
+
     /// <summary>The current time, for waiting: it never goes back.</summary>
     public DateTimeOffset Now => _steady.Now;
 

@@ -34,6 +34,9 @@ internal sealed record MemberNote(MemberId Member, bool IsDrained)
     /// <summary>A probe encrypted with the shared keys; empty if there are no such keys.</summary>
     public byte[] Shown { get; init; } = [];
 
+    /// <summary>The oldest proposal for <see cref="ManagerBoard.IdSecret"/> that it knows. Earlier releases don't write this.</summary>
+    public string? IdSecret { get; init; }
+
     /// <summary>Returns null unless <see cref="Write"/> has written the text.</summary>
     public static MemberNote? Read(string text)
     {
@@ -48,13 +51,17 @@ internal sealed record MemberNote(MemberId Member, bool IsDrained)
     }
 
     public string Write() => JsonSerializer.Serialize(this);
+
+    /// <summary>Leaves out the secret.</summary>
+    public override string ToString() => $"Note of {Member}";
 }
 
 /// <summary>The notes of all members. Publishes our own.</summary>
 internal sealed class MemberNotes(ManagerSurroundings node, IManagerPort port)
 {
     private Dictionary<MemberId, MemberNote> _notes = [];
-    private (bool IsDrained, Room Room, string? Route)? _told;
+    private (bool IsDrained, Room Room, string? Route, string? IdSecret)? _told;
+    private string? _idSecret = node.IdSecret;
 
     public MemberNote? Of(MemberId member) => _notes.GetValueOrDefault(member);
 
@@ -64,15 +71,16 @@ internal sealed class MemberNotes(ManagerSurroundings node, IManagerPort port)
     public void OnTime(bool isUp, IReadOnlyList<AgreedSetting> ours, View view)
     {
         LookForRoom(view);
+        AgreeOnIdSecret(view);
         var (isDrained, room) = (node.Board.IsDrained || node.Board.IsStopping, node.Board.Sessions.Room.Here);
         var route = node.Board.Standing.IsReady ? node.Settings.Route : _told?.Route;
-        if (!isUp || (isDrained, room, route) == _told) return;
-        _told = (isDrained, room, route);
+        if (!isUp || (isDrained, room, route, _idSecret) == _told) return;
+        _told = (isDrained, room, route, _idSecret);
         var settings = ours.ToLookup(AgreedSettings.IsRaised);
         port.Tell(new MemberNote(node.Self, isDrained)
         {
             Settings = [.. settings[false]], Raised = [.. settings[true]], Room = room, Shown = node.Shown,
-            Copies = node.Settings.Copies, Route = route,
+            Copies = node.Settings.Copies, Route = route, IdSecret = _idSecret,
         });
     }
 
@@ -80,6 +88,19 @@ internal sealed class MemberNotes(ManagerSurroundings node, IManagerPort port)
     public void Forget(MemberId gone, bool isOurs)
     {
         if (_notes.Remove(gone) && isOurs) port.RemoveNote(gone);
+    }
+
+    // The secret outlives the member that proposed it, so both sides of a network cut keep the same one.
+    private void AgreeOnIdSecret(View view)
+    {
+        var isEverywhere = true;
+        foreach (var member in view.Others)
+        {
+            if (Of(member.Id)?.IdSecret is not { } secret) isEverywhere = false;
+            else if (string.CompareOrdinal(secret, _idSecret) < 0) _idSecret = secret;
+        }
+
+        node.Board.IdSecret = isEverywhere ? _idSecret : null;
     }
 
     // What does not fit into one member's memory must not be written on another. Unreachable members don't count: they don't get it anyway.

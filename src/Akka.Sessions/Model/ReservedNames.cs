@@ -20,6 +20,10 @@ internal static class ReservedNames
         return $"{ScopePrefix}{scope}{ScopeEnd}";
     }
 
+    /// <summary>Returns the scopes of these attributes, each once.</summary>
+    public static IEnumerable<string> ScopesOf(IEnumerable<string> kept) =>
+        kept.Select(name => TrySplit(name, out var scope, out _) ? scope : null).OfType<string>().Distinct(StringComparer.Ordinal);
+
     /// <summary>Returns the scope of an attribute and its name there. Returns false if it is in no scope.</summary>
     public static bool TrySplit(string kept, out string scope, out string name)
     {

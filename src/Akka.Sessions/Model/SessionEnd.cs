@@ -14,7 +14,7 @@ internal sealed class SessionEnd : IEquatable<SessionEnd>
     private SessionEnd(ImmutableArray<SessionMove> moves, SessionVerdict? verdict) => (Moves, Verdict) = (moves, verdict);
 
     /// <summary>
-    /// Where the id leads; the first move decides. There are several only if members have changed the id at the same moment.
+    /// Where the id leads; the first move decides. There are several only if members have chosen different ids at the same moment.
     /// </summary>
     public ImmutableArray<SessionMove> Moves { get; }
 
@@ -44,7 +44,8 @@ internal sealed class SessionEnd : IEquatable<SessionEnd>
     /// <summary>Creates an end from what was read from the wire; <see langword="null"/> if there is none.</summary>
     public static SessionEnd? Of(IEnumerable<SessionMove> moves, SessionVerdict? verdict)
     {
-        ImmutableArray<SessionMove> sorted = [.. moves.Distinct().Order().Take(MostMoves)];
+        // Members that sign in the same user choose the same target. That is one change of id.
+        ImmutableArray<SessionMove> sorted = [.. moves.Order().DistinctBy(move => move.Target).Take(MostMoves)];
         return sorted.IsEmpty && verdict is null ? null : new(sorted, verdict);
     }
 

@@ -83,6 +83,24 @@ internal sealed class PendingChanges(SessionLimits limits)
         else _attributes?.Remove(name);
     }
 
+    /// <summary>Forgets the changes that only set what was read. Does nothing while a commit is under way.</summary>
+    public void DropUnchanged(SessionState read)
+    {
+        if (_sent is not null) return;
+        var own = _properties;
+        var isSame = own.HasProperties
+            && (own.Principal is null || own.Principal == (read.Principal?.Value ?? "") && !read.IsEmpty)
+            && (own.IdleTimeout is null || own.IdleTimeout == read.IdleTimeout?.Value)
+            && (own.AbsoluteTimeout is null || own.AbsoluteTimeout == read.AbsoluteTimeout?.Value);
+        if (isSame) _properties = NoChanges;
+        if (_attributes is null) return;
+        foreach (var (name, value) in _attributes)
+        {
+            if (value is not null && read.Attributes.TryGetValue(name, out var former) && former.Span.SequenceEqual(value))
+                _attributes.Remove(name);
+        }
+    }
+
     /// <summary>Takes over the changes that an earlier user has made here and nobody has sent.</summary>
     public void TakeOver(DeferredAttributes deferred, AttributeSet read)
     {

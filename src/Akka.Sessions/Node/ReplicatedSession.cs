@@ -71,6 +71,8 @@ internal sealed class ReplicatedSession : IReplicatedSession
 
     public IEnumerable<string> Names => AllNames.Where(name => !ReservedNames.IsReserved(name));
 
+    IEnumerable<string> IReplicatedSession.ScopeNames => ReservedNames.ScopesOf(AllNames);
+
     private IReadOnlyList<string> AllNames => _pending.Names(_read.Attributes);
 
     /// <summary>Returns a session that nobody else knows until its first commit.</summary>
@@ -177,20 +179,28 @@ internal sealed class ReplicatedSession : IReplicatedSession
             cancellationToken);
 
     public ValueTask<CommitReceipt> RotateIdAsync(CancellationToken cancellationToken = default) =>
-        InTurnAsync(
-            async () =>
-            {
-                GiveUpSentMeanwhile();
-                var target = Buckets.NewIdBeside(Id, _node.Settings.IdBits) with { Route = Id.Route };
-                var request = IsNew
-                    ? null
-                    : new IdChangeRequest(Id, target, Changes, new PendingCommit(CommitLevel.All, reachableOnly: true));
-                var receipt = await (request is null ? NothingToSend(CommitLevel.All) : SendAsync(request, cancellationToken));
-                Id = target;
-                if (request is not null) Adopt(target);
-                return receipt;
-            },
-            cancellationToken);
+        InTurnAsync(() => ChangeIdAsync(owner: null, cancellationToken), cancellationToken);
+
+    ValueTask<CommitReceipt> IReplicatedSession.RotateIdForAsync(byte[] owner) =>
+        InTurnAsync(() => ChangeIdAsync(owner, CancellationToken.None), CancellationToken.None);
+
+    // A node that has stopped can't know whether the values are still the same.
+    void IReplicatedSession.DropUnchanged()
+    {
+        if (_deferred is null && !_node.IsStopped) _pending.DropUnchanged(_read);
+    }
+
+    private async ValueTask<CommitReceipt> ChangeIdAsync(byte[]? owner, CancellationToken cancellationToken)
+    {
+        GiveUpSentMeanwhile();
+        var target = Buckets.NextId(Id, _node.Settings.IdBits, _node.Board.IdSecret, owner) with { Route = Id.Route };
+        var commit = new PendingCommit(CommitLevel.All, reachableOnly: true);
+        var request = IsNew ? null : new IdChangeRequest(Id, target, Changes, commit) { IsForOwner = owner is not null };
+        var receipt = await (request is null ? NothingToSend(CommitLevel.All) : SendAsync(request, cancellationToken));
+        Id = target;
+        if (request is not null) Adopt(target);
+        return receipt;
+    }
 
     private static TimeSpan LongerThanNothing(TimeSpan timeout) => timeout > TimeSpan.Zero || timeout == Timeout.InfiniteTimeSpan
         ? timeout

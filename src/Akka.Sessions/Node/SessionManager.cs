@@ -211,6 +211,9 @@ internal sealed class SessionManager : ISessionManager
 
     public bool HasRoom => _node is not { } node || node.Board.Sessions.Room.Everywhere is Room.ForAll;
 
+    bool ISessionManager.IsApart =>
+        _node?.Board is { Standing.View: var view } board && (board.IsAnyNodeAway || view.ReachableOthers.Length < view.Others.Length);
+
     private Task<bool> OrderAsync(MemberId member, bool drain, CancellationToken cancellationToken) =>
         Node.AskAsync<bool>(answer => new DrainOrderRequest(member, drain, answer), false, Node.Settings.CommitTimeout, cancellationToken);
 

@@ -116,6 +116,7 @@ internal sealed class SessionNode
         var surroundings = new ManagerSurroundings(self, protocolVersion, settings, board, clock, log, RandomNumber, seedNodes)
         {
             Shown = keys?.Shown ?? [],
+            IdSecret = $"{clock.GetUtcNow().UtcTicks:x16}{SessionId.New(SessionId.MaxBits).Value}",
         };
         var node = new SessionNode(system, surroundings, events, StartManager(system, surroundings));
         board.DrainOrdered = node.OnDrainOrdered;

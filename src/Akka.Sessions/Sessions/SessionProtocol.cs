@@ -76,7 +76,10 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
     // Changes that were begun before the session got a new id follow it there. A session that has ended stays ended.
     private void OnEnded(SessionRequest request, SessionEnd end)
     {
-        if (end is { IsInvalidated: false, Move: { } move } && request.Hops < SessionRequest.MaxHops)
+        if (request is IdChangeRequest { IsForOwner: true } change && change.Target == end.Move?.Target)
+            request = new CommitRequest(request.Id, request.Changes, request.Commit);
+        var mayFollow = request.Hops < SessionRequest.MaxHops && request is not IdChangeRequest { IsForOwner: true };
+        if (end is { IsInvalidated: false, Move: { } move } && mayFollow)
             Port.ToManager(request with { Id = move.Target, Hops = request.Hops + 1, WasSought = false, IsUnanswered = false });
         else if (request is InvalidateRequest { IsBlind: true })
             Port.Offer(OfferOf([new(handle.Id, SessionState.Ended(end))], request.Commit));

@@ -35,7 +35,14 @@ internal sealed record InvalidateRequest(SessionId Id, SessionChanges Changes, P
 
 /// <summary>Write the changes, then change the id.</summary>
 internal sealed record IdChangeRequest(SessionId Id, SessionId Target, SessionChanges Changes, PendingCommit Commit)
-    : SessionRequest(Id, Changes, Commit);
+    : SessionRequest(Id, Changes, Commit)
+{
+    /// <summary>
+    /// Somebody signs in. If another request has changed the id meanwhile, the session may be another user's, so this request doesn't
+    /// follow it, unless both have chosen the same target.
+    /// </summary>
+    public bool IsForOwner { get; init; }
+}
 
 /// <summary>To the session's actor: end the session if it is still timed out.</summary>
 internal sealed record ExpireRequest(Moment Moment);

@@ -146,6 +146,23 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
     }
 
     [Fact]
+    public async Task A_sign_in_follows_a_session_that_has_moved_only_to_the_id_that_it_has_chosen_itself()
+    {
+        var target = SessionId.New();
+        Commit("user", "ann");
+        Tell(new IdChangeRequest(_handle.Id, target, new SessionChanges(), new PendingCommit(CommitLevel.All)));
+        _manager.FishForMessage<MergeRequest>(_ => true);
+        var same = new IdChangeRequest(_handle.Id, target, new SessionChanges(), new PendingCommit(CommitLevel.All)) { IsForOwner = true };
+        var other = same with { Target = SessionId.New(), Commit = new PendingCommit(CommitLevel.All) };
+
+        Tell(same);
+        Tell(other);
+
+        Assert.Equal(target, _manager.ExpectMsg<CommitRequest>().Id);
+        await Assert.ThrowsAsync<SessionEndedException>(() => other.Commit.Task);
+    }
+
+    [Fact]
     public void A_change_of_id_is_offered_only_when_the_content_is_here_under_the_new_one()
     {
         Commit("user", "ann");

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Numerics;
 using System.Security.Cryptography;
+using System.Text;
 
 namespace Akka.Sessions.Holders;
 
@@ -36,6 +37,24 @@ internal static class Buckets
                 var id = text[..Base64Url.EncodeToChars(random.Slice(at, length), text)];
                 if (Of(StableHash.Of(id)) == bucket) return new(id.ToString());
             }
+        }
+    }
+
+    /// <summary>
+    /// As <see cref="NewIdBeside"/>. With a secret and an owner, the result is the same on every member, and nobody else can calculate it.
+    /// </summary>
+    public static SessionId NextId(SessionId other, int bits, string? secret, byte[]? owner)
+    {
+        if (secret is null || owner is null) return NewIdBeside(other, bits);
+        byte[] source = [.. Encoding.ASCII.GetBytes(other.Value), 0, .. owner];
+        var bytes = HMACSHA384.HashData(Encoding.ASCII.GetBytes(secret), source).AsSpan(0, bits / 8);
+        var bucket = Of(other);
+        Span<char> text = stackalloc char[SessionId.MaxLength];
+        for (var counter = BinaryPrimitives.ReadUInt32BigEndian(bytes); ; counter++)
+        {
+            BinaryPrimitives.WriteUInt32BigEndian(bytes, counter);
+            var id = text[..Base64Url.EncodeToChars(bytes, text)];
+            if (Of(StableHash.Of(id)) == bucket) return new(id.ToString());
         }
     }
 }

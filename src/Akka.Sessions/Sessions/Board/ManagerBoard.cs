@@ -16,6 +16,7 @@ internal sealed class ManagerBoard(MemberId self)
     private string? _awaited;
     private IReadOnlyList<string> _missing = [];
     private bool _mayLackSessions;
+    private string? _idSecret;
     private bool _isStopping;
 
     public Standing Standing
@@ -133,6 +134,16 @@ internal sealed class ManagerBoard(MemberId self)
     public Action<Action> RunAside { get; init; } = static work => work();
 
     public HeldLeases Leases { get; } = new();
+
+    /// <summary>
+    /// The secret from which all members derive the id of a session at a sign-in. Null unless every member has one, because an earlier
+    /// release would end a session whose id two members change to the same target.
+    /// </summary>
+    public string? IdSecret
+    {
+        get => Volatile.Read(ref _idSecret);
+        set => Volatile.Write(ref _idSecret, value);
+    }
 
     public AppliedCursors Applied { get; } = new();
 
