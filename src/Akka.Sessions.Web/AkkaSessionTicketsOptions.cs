@@ -19,7 +19,7 @@ public sealed class AkkaSessionTicketsOptions
 
     /// <summary>
     /// How many nodes must have a sign-in or a sign-out before it is answered. A higher level is safer and waits for more nodes. If
-    /// a sign-in misses the level, <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides about the answer. If a sign-out or a
+    /// either misses the level, <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides about the answer. If a
     /// renewal misses it, that is only logged. Default: <see cref="CommitLevel.Majority"/>.
     /// </summary>
     public CommitLevel CommitLevel { get; set; } = CommitLevel.Majority;

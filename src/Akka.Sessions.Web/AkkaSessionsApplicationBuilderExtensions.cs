@@ -1,3 +1,4 @@
+using Akka.Sessions.Web.Middleware;
 using Akka.Sessions.Web.Requests;
 using Akka.Sessions.Web.Setup;
 using Akka.Sessions.Web.SigningIn;

@@ -43,7 +43,7 @@ public static class AkkaSessionsHttpContextExtensions
         if (context.Features.Get<ISessionFeature>() is { Session: PlainSession plain }) return plain.FoundId;
         var sessions = context.RequestServices?.GetService<WebSessions>() ?? throw new InvalidOperationException(
             "The id of a session needs builder.Services.AddAkkaSessions(), which was not called.");
-        return sessions.Cookies.Read(context).Guess(sessions.Manager);
+        return context.Features.Get<RequestSession>()?.Id ?? SessionSearch.Guess(sessions.Manager, sessions.Cookies.Read(context));
     }
 
     /// <summary>

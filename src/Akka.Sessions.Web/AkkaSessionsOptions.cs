@@ -69,8 +69,8 @@ public sealed class AkkaSessionsOptions : SessionsOptions
     /// The id stays when a ticket is renewed or stored again, after the first of two factors, at a sign-out, and with the plain
     /// <c>UseSession()</c>. If you register your own <c>IAuthenticationService</c>, do so before <c>AddAkkaSessions</c>. If a sign-in arrives
     /// without the session cookie, as that of OpenID Connect's <c>form_post</c> does, the next request with the cookie gets the new id.
-    /// After a double click on the sign-in button, the second request continues in a session of its own, which is empty if it comes later
-    /// than <see cref="CookieGrace"/>. Default: true. It corresponds to Tomcat's <c>changeSessionIdOnAuthentication</c>.
+    /// Both clicks of a double click get the same session. A scheme that only issues tokens to the signed-in user changes
+    /// nothing. Default: true. It corresponds to Tomcat's <c>changeSessionIdOnAuthentication</c>.
     /// </summary>
     public bool RotateIdAtSignIn { get; set; } = true;
 

@@ -87,9 +87,9 @@ public interface IReplicatedSessionFeature
     /// <summary>
     /// Gives the session a new id, and commits its pending changes. Call it when a user signs in, against session fixation;
     /// <c>HttpContext.SignInAsync</c> does it by itself (<see cref="AkkaSessionsOptions.RotateIdAtSignIn"/>). It waits until every
-    /// reachable node knows the new id, and then sends the new cookie. If a node doesn't confirm the id in time, the cookie isn't
-    /// sent, the receipt says so, and <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides about the answer. If the session was not
-    /// found because a node was silent (<see cref="FormerSession.Unanswered"/>), the remarks of <see cref="InvalidateAsync"/> apply.
+    /// reachable node knows the new id, and then sends the new cookie. If a node doesn't confirm the id in time, the browser keeps
+    /// the former id too, the receipt says so, and <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides about the answer. A session
+    /// that was not found (<see cref="FormerSession.Unanswered"/>) is treated like a moved one in <see cref="InvalidateAsync"/>.
     /// </summary>
     /// <exception cref="InvalidOperationException">
     /// The response has started, so it is too late for a new cookie. Nothing was changed.
@@ -116,7 +116,7 @@ public interface IReplicatedSessionFeature
     /// about the answer. It doesn't throw if the session has already ended.
     /// </summary>
     /// <remarks>
-    /// If the session was not found, because a node was silent (<see cref="FormerSession.Unanswered"/>) or its id has just changed
+    /// A session that was not found because a node was silent (<see cref="FormerSession.Unanswered"/>) ends anyway. If its id has changed
     /// (<see cref="FormerSession.Moved"/>), it can't be ended. That counts as a missed level: the receipt is not satisfied. Only
     /// <see cref="MissedCommitPolicy.Log"/> deletes the cookie then; with the other policies the browser can repeat the request.
     /// </remarks>

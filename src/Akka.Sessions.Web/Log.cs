@@ -24,8 +24,8 @@ internal static partial class Log
     public static partial void SessionRefused(this ILogger log, string reason);
 
     [LoggerMessage(4004, LogLevel.Warning,
-        "Not every reachable node confirmed the new id of session {Session} in time. The browser did not get the new cookie, and loses "
-        + "the session")]
+        "Not every reachable node confirmed the new id of session {Session} in time. The browser keeps its former id, and gets the "
+        + "new one in a second cookie")]
     public static partial void IdChangeMissed(this ILogger log, string session);
 
     [LoggerMessage(4005, LogLevel.Warning,

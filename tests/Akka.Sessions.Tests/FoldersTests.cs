@@ -8,74 +8,79 @@ namespace Akka.Sessions.Tests;
 /// <summary>Who reads one folder needs to know those below it, and none that leads back: the compiled code says which folder needs which.</summary>
 public sealed partial class FoldersTests
 {
-    private const string Root = "Akka.Sessions.";
-
-    // The folders with code, by their names, and in which of the rooms at the top each one is.
-    private static readonly Dictionary<string, string> Rooms = Directory.GetFiles(Top, "*.cs", SearchOption.AllDirectories)
-        .Select(path => Path.GetRelativePath(Top, Path.GetDirectoryName(path)!)).Where(folder => folder != ".").Distinct(StringComparer.Ordinal)
-        .ToDictionary(folder => Path.GetFileName(folder), folder => folder.Split(Path.DirectorySeparatorChar)[0], StringComparer.Ordinal);
-
-    private static readonly Dictionary<string, Dictionary<string, string>> Uses = Read();
-
-    private static string Top => Pages.PathOf("src", "Akka.Sessions");
-
-    [Fact]
-    public void No_folder_needs_one_that_needs_it()
+    [Theory]
+    [InlineData("Akka.Sessions")]
+    [InlineData("Akka.Sessions.Web")]
+    public void No_folder_needs_one_that_needs_it(string project)
     {
-        var left = Uses.Keys.ToHashSet(StringComparer.Ordinal);
+        var uses = Read(project);
+        var left = uses.Keys.ToHashSet(StringComparer.Ordinal);
         // Whoever needs nobody who is left, or is needed by nobody, is in no circle.
-        while (left.RemoveWhere(folder => !Uses[folder].Keys.Any(left.Contains) || !left.Any(other => Uses[other].ContainsKey(folder))) > 0)
+        while (left.RemoveWhere(folder => !uses[folder].Keys.Any(left.Contains) || !left.Any(other => uses[other].ContainsKey(folder))) > 0)
         {
             // Others may be free now.
         }
 
         var circle = from folder in left
-                     from other in Uses[folder]
+                     from other in uses[folder]
                      where left.Contains(other.Key)
                      select $"{folder} needs {other.Key}: {other.Value}";
         Assert.True(left.Count == 0, string.Join('\n', circle));
     }
 
-    [Fact]
-    public void On_the_page_about_the_architecture_a_folder_needs_only_folders_below_it()
+    [Theory]
+    [InlineData("Akka.Sessions", 7)]
+    [InlineData("Akka.Sessions.Web", 14)]
+    public void On_the_page_about_the_architecture_a_folder_needs_only_folders_below_it(string project, int most)
     {
+        var (rooms, uses) = (RoomsOf(project), Read(project));
         var page = Pages.Read("docs", "architecture.md");
-        var table = page[page.IndexOf("| `src/Akka.Sessions` |", StringComparison.Ordinal)..];
+        var table = page[page.IndexOf($"| `src/{project}` |", StringComparison.Ordinal)..];
         string[] rows = [.. Folder().Matches(table[..table.IndexOf("\n\n", StringComparison.Ordinal)]).Select(row => row.Value)];
 
-        Assert.Equal(Rooms.Values.Distinct().Order(StringComparer.Ordinal), rows.Order(StringComparer.Ordinal));
-        Assert.InRange(rows.Length, 1, 7);
-        var upwards = from folder in Uses
+        Assert.Equal(rooms.Values.Distinct().Order(StringComparer.Ordinal), rows.Order(StringComparer.Ordinal));
+        Assert.InRange(rows.Length, 1, most);
+        var upwards = from folder in uses
                       from used in folder.Value
-                      where Array.IndexOf(rows, Rooms[used.Key]) < Array.IndexOf(rows, Rooms[folder.Key])
-                      select $"{Rooms[folder.Key]}/{folder.Key} needs {Rooms[used.Key]}/{used.Key}: {used.Value}";
+                      where Array.IndexOf(rows, rooms[used.Key]) < Array.IndexOf(rows, rooms[folder.Key])
+                      select $"{rooms[folder.Key]}/{folder.Key} needs {rooms[used.Key]}/{used.Key}: {used.Value}";
         Assert.Empty(upwards);
     }
 
     [GeneratedRegex(@"(?<=^\| `)[A-Z]\w+(?=`)", RegexOptions.Multiline)]
     private static partial Regex Folder();
 
+    // The folders with code, by their names, and in which of the rooms at the top each one is.
+    private static Dictionary<string, string> RoomsOf(string project) =>
+        Directory.GetFiles(Pages.PathOf("src", project), "*.cs", SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(Pages.PathOf("src", project), Path.GetDirectoryName(path)!))
+            .Where(folder => folder != ".").Distinct(StringComparer.Ordinal)
+            .ToDictionary(folder => Path.GetFileName(folder), folder => folder.Split(Path.DirectorySeparatorChar)[0]);
+
     // Each folder with those that it uses, and one place where.
-    private static Dictionary<string, Dictionary<string, string>> Read()
+    private static Dictionary<string, Dictionary<string, string>> Read(string project)
     {
-        using var assembly = AssemblyDefinition.ReadAssembly(typeof(SessionId).Assembly.Location);
-        var uses = Rooms.Keys.ToDictionary(folder => folder, _ => new Dictionary<string, string>(StringComparer.Ordinal), StringComparer.Ordinal);
+        using var assembly = AssemblyDefinition.ReadAssembly(Path.Combine(AppContext.BaseDirectory, $"{project}.dll"));
+        var uses = RoomsOf(project).Keys
+            .ToDictionary(folder => folder, _ => new Dictionary<string, string>(StringComparer.Ordinal), StringComparer.Ordinal);
         foreach (var type in assembly.MainModule.GetTypes())
         {
-            if (FolderOf(type) is not { } folder || !uses.TryGetValue(folder, out var others)) continue;
+            if (FolderOf(type, project) is not { } folder || !uses.TryGetValue(folder, out var others)) continue;
             foreach (var used in UsedBy(type))
             {
-                if (FolderOf(used) is { } other && other != folder && uses.ContainsKey(other)) others.TryAdd(other, $"{type.Name} uses {used.Name}");
+                if (FolderOf(used, project) is { } other && other != folder && uses.ContainsKey(other))
+                    others.TryAdd(other, $"{type.Name} uses {used.Name}");
             }
         }
 
         return uses;
     }
 
-    private static string? FolderOf(TypeReference type)
+    private static string? FolderOf(TypeReference type, string project)
     {
         while (type.DeclaringType is { } outer) type = outer;
-        return type.Namespace.StartsWith(Root, StringComparison.Ordinal) ? type.Namespace[Root.Length..].Split('.')[0] : null;
+        var root = $"{project}.";
+        return type.Namespace.StartsWith(root, StringComparison.Ordinal) ? type.Namespace[root.Length..].Split('.')[0] : null;
     }
 
     private static IEnumerable<TypeReference> UsedBy(TypeDefinition type)

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Akka.Sessions.Web.Binding;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Akka.Sessions.Web.Cookies;
@@ -12,10 +13,12 @@ internal sealed class CookieContent(IDataProtector? protector)
     // The longest id has 210 characters when it is encrypted.
     private const int MaxProtectedLength = 512;
 
-    public NamedSession Read(string cookie)
+    private static readonly CarriedCookie Malformed = new(null, null, FormerSession.Malformed);
+
+    public CarriedCookie Read(string cookie)
     {
         if (protector is null) return Named(cookie);
-        if (cookie.Length > MaxProtectedLength) return NamedSession.Malformed;
+        if (cookie.Length > MaxProtectedLength) return Malformed;
         var dot = cookie.IndexOf('.', StringComparison.Ordinal);
         try
         {
@@ -24,7 +27,8 @@ internal sealed class CookieContent(IDataProtector? protector)
         }
         catch (CryptographicException)
         {
-            return NamedSession.Unprotectable;
+            // It is forged, or encrypted with keys that this node does not have.
+            return new(null, null, FormerSession.Unknown);
         }
     }
 
@@ -35,23 +39,6 @@ internal sealed class CookieContent(IDataProtector? protector)
     }
 
     // Only the cookie has the route. Managers and messages know a session by its value alone.
-    private static NamedSession Named(string text) =>
-        SessionId.TryParse(text, out var id) ? new(new SessionId(id.Value), id.Route, FormerSession.None) : NamedSession.Malformed;
-}
-
-/// <summary>
-/// The session that a cookie names, before it is looked up, and the node that the browser is bound to; or why it names none.
-/// </summary>
-internal readonly record struct NamedSession(SessionId? Id, string? Route, FormerSession Former)
-{
-    public static readonly NamedSession Malformed = new(null, null, FormerSession.Malformed);
-
-    /// <summary>Forged, or encrypted with keys that this node does not have.</summary>
-    public static readonly NamedSession Unprotectable = new(null, null, FormerSession.Unknown);
-
-    /// <summary>It came in the cookie <c>.next</c> beside the session cookie.</summary>
-    public bool IsNext { get; init; }
-
-    /// <summary>The session has got this id in the same request, so the browser does not know it yet.</summary>
-    public bool IsUnsent { get; init; }
+    private static CarriedCookie Named(string text) =>
+        SessionId.TryParse(text, out var id) ? new(new SessionId(id.Value), id.Route, FormerSession.None) : Malformed;
 }

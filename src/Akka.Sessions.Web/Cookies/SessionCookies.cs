@@ -1,3 +1,5 @@
+using System.Globalization;
+using Akka.Sessions.Web.Binding;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -5,8 +7,9 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Akka.Sessions.Web.Cookies;
 
 /// <summary>Reads and writes the cookies of one application: the session cookie, and the tokens beside it.</summary>
-internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectionProvider? protection)
+internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectionProvider? protection, TimeProvider clock)
 {
+    private const int MostSessions = 8;
     private const string Partitioned = "Partitioned";
 
     private readonly CookieBuilder _session = options.Cookie;
@@ -15,38 +18,30 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
     private readonly string _name = options.Cookie.Name!;
     private readonly CookieContent _content = new(options.ProtectCookie ? Protector(protection, options.Cookie.Name!) : null);
 
-    // For a session that begins while another response may be bringing the browser a session cookie, or while nobody can say whether the
-    // former session exists. If it does, the session cookie counts.
     private readonly string _nextName = $"{options.Cookie.Name}.next";
-
-    // Set if somebody signed in with a request without a session cookie: browsers don't send that with requests from other sites.
-    private readonly string _signedInName = $"{options.Cookie.Name}.signed-in";
-
-    private readonly Lock _gate = new();
-    private SessionToken _latest;
+    private readonly string _markName = $"{options.Cookie.Name}.signed-in";
+    private readonly SentTokens _sent = new(clock, options.CookieGrace);
 
     /// <summary>Reads what the request's cookies say about its session. They may hold anything.</summary>
-    public RequestCookies Read(HttpContext context)
+    public CookiesOfRequest Read(HttpContext context)
     {
         var request = context.Request;
-        var texts = CookiesOfName.In(request, _name, RequestCookies.MostSessions);
+        var texts = CookiesOfName.In(request, _name, MostSessions);
         var next = request.Cookies[_nextName];
-        var sessions = new NamedSession[next is null ? texts.Length : texts.Length + 1];
-        for (var at = 0; at < texts.Length; at++) sessions[at] = _content.Read(texts[at]);
-        if (next is not null) sessions[^1] = _content.Read(next) with { IsNext = true };
-        var isAnyNamed = Array.Exists(sessions, static session => session.Id is not null);
-        if (isAnyNamed && sessions.Length > 1) sessions = Array.FindAll(sessions, static session => session.Id is not null);
-        var cookies = new RequestCookies(sessions, options.CookieGrace)
+        var sessions = texts.Length == 0 ? [] : new CarriedCookie[texts.Length];
+        CarriedCookie first = default;
+        for (var at = 0; at < texts.Length; at++)
         {
-            IsSignInOpen = options.RotateIdAtSignIn && request.Cookies.ContainsKey(_signedInName),
-            RefusedLength = isAnyNamed ? null : (texts.Length > 0 ? texts[0] : next)?.Length,
-        };
-        if (context.Features.Get<ReplacedId>() is { } replaced) cookies.UseInstead(replaced);
-        if (cookies.Id is not null) cookies.Tokens = TokensOfRequest.Read(request.Cookies, _name);
-        return cookies;
-    }
+            sessions[at] = _content.Read(texts[at]);
+            if (sessions[at].Weight > first.Weight) first = sessions[at];
+        }
 
-    public bool AreIn(HttpRequest request) => request.Cookies.ContainsKey(_name) || request.Cookies.ContainsKey(_nextName);
+        var hasMark = options.RotateIdAtSignIn && request.Cookies.ContainsKey(_markName);
+        var unsought = new SessionBinding(first, next is null ? default : _content.Read(next), hasMark);
+        return unsought.Chosen.Id is null
+            ? new(unsought, sessions, Tokens: null, (texts.Length > 0 ? texts[0] : next)?.Length)
+            : new(unsought, sessions, TokensOfRequest.Read(request.Cookies, _name), RefusedLength: null);
+    }
 
     /// <summary>Whether the browser may get the cookie. Not before the visitor has consented, if the application requires that.</summary>
     public bool MayBeSent(HttpContext context)
@@ -56,63 +51,44 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
     /// <param name="id">The id of its session.</param>
     /// <param name="route">The node to bind the browser to, if any.</param>
     /// <param name="asNext">Sends the cookie <c>.next</c>, and leaves the session cookie as it is.</param>
-    public void Send(HttpContext context, SessionId id, string? route, bool asNext)
-    {
-        context.Response.Cookies.Append(asNext ? _nextName : _name, _content.Write(id, route), Attributes(context));
-        ForbidCaching(context.Response);
-    }
+    public void Send(HttpContext context, SessionId id, string? route, bool asNext) =>
+        Append(context, asNext ? _nextName : _name, _content.Write(id, route), Attributes(context));
 
-    public void Delete(HttpContext context, bool next)
-    {
-        Delete(context, next ? _nextName : _name);
-        ForbidCaching(context.Response);
-    }
+    public void Delete(HttpContext context, bool next) => Delete(context, next ? _nextName : _name);
 
-    /// <summary>Sends a cookie that comes back with every session cookie, and lives as long.</summary>
-    public void SendOpenSignIn(HttpContext context)
+    /// <summary>Sends or deletes the cookie <c>.signed-in</c>, which comes back with every session cookie, and lives as long.</summary>
+    public void SetMark(HttpContext context, bool isSet)
     {
         var attributes = Attributes(context);
         // It says nothing about anyone, and it also protects visitors who have not consented.
         attributes.IsEssential = true;
-        context.Response.Cookies.Append(_signedInName, "1", attributes);
-        ForbidCaching(context.Response);
+        if (isSet) Append(context, _markName, "1", attributes);
+        else Delete(context, _markName);
     }
 
-    public void DeleteOpenSignIn(HttpContext context) => Delete(context, _signedInName);
-
-    public void SendToken(HttpContext context, SessionToken token)
+    /// <summary>A token isn't deleted when every member has its commit, because another response may have replaced it meanwhile.</summary>
+    public void SendToken(HttpContext context, SessionId id, SessionToken commit, TokensOfRequest? carried)
     {
-        token = LatestSent(token);
+        var (token, underWay) = _sent.Note(id, commit);
+        var at = carried?.IndexOf(token.Incarnation) ?? -1;
+        if (at < 0 && carried?.Tokens is { Count: TokensOfRequest.MaxTokens } kept)
+            Delete(context, TokensOfRequest.NameOf(_name, kept[0].Incarnation));
         var attributes = Attributes(context);
         attributes.MaxAge = options.TokenLifetime;
-        context.Response.Cookies.Append(
-            TokensOfRequest.NameOf(_name, token.Incarnation), TokensOfRequest.ValueOf(token), attributes);
-        ForbidCaching(context.Response);
-    }
-
-    public void DeleteToken(HttpContext context, int incarnation) => DeleteToken(context, TokensOfRequest.NameOf(_name, incarnation));
-
-    public void DeleteToken(HttpContext context, string name) => Delete(context, name);
-
-    // The answer to another request of this browser may have left with a later commit. This one replaces that, so it must name no earlier one.
-    private SessionToken LatestSent(SessionToken token)
-    {
-        lock (_gate)
-        {
-            var isLatest = token.Incarnation != _latest.Incarnation || token.Number > _latest.Number;
-            return isLatest ? _latest = token : _latest;
-        }
+        var (name, number) = (TokensOfRequest.NameOf(_name, token.Incarnation), token.Number.ToString(CultureInfo.InvariantCulture));
+        Append(context, name, number, attributes);
+        if (underWay?.Number > (at < 0 ? 0 : carried!.Tokens[at].Number)) Append(context, $"{name}-{number}", number, attributes);
     }
 
     // Browsers prefer Max-Age to Expires, and find a partitioned cookie only by that attribute.
-    private void Delete(HttpContext context, string name)
+    public void Delete(HttpContext context, string name)
     {
         var attributes = Attributes(context);
         attributes.MaxAge = TimeSpan.Zero;
         attributes.Expires = DateTimeOffset.UnixEpoch;
         // Deleting a cookie needs nobody's consent.
         attributes.IsEssential = true;
-        context.Response.Cookies.Append(name, "", attributes);
+        Append(context, name, "", attributes);
     }
 
     private CookieOptions Attributes(HttpContext context)
@@ -126,11 +102,23 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
     private static IDataProtector? Protector(IDataProtectionProvider? protection, string cookieName) =>
         protection?.CreateProtector("Akka.Sessions.Web.SessionCookie", "v1", cookieName);
 
-    // Otherwise a cache could hand one browser's session to the next.
-    private static void ForbidCaching(HttpResponse response)
+    // A shared cache must not store the response, because it would hand one browser's cookie to the next.
+    private static void Append(HttpContext context, string name, string value, CookieOptions attributes)
     {
+        var response = context.Response;
+        response.Cookies.Append(name, value, attributes);
         response.Headers.CacheControl = "no-cache,no-store";
         response.Headers.Pragma = "no-cache";
         response.Headers.Expires = "-1";
     }
+}
+
+/// <param name="Unsought">The state before any session is looked for.</param>
+/// <param name="Sessions">All session cookies. A browser sends one for every path and domain that fits.</param>
+/// <param name="Tokens">The tokens, if there are any.</param>
+/// <param name="RefusedLength">The length of a cookie that names no session, if no other does either.</param>
+internal readonly record struct CookiesOfRequest(
+    SessionBinding Unsought, CarriedCookie[] Sessions, TokensOfRequest? Tokens, int? RefusedLength)
+{
+    public bool NamesSeveral => Sessions.Length + (Unsought.Next.Id is null ? 0 : 1) > 1;
 }

@@ -6,21 +6,22 @@ namespace Akka.Sessions.Web.Cookies;
 /// <summary>
 /// The commits that a browser has seen, and that some member may not have. There is one cookie for each origin, named after the session
 /// cookie and the origin's incarnation (8 hexadecimal digits), with the number of the batch. There are at most <see cref="MaxTokens"/>, and
-/// they expire by themselves.
+/// they expire by themselves. If a slower response could overwrite a token, a copy has the number at the end of its name.
 /// </summary>
-internal sealed class TokensOfRequest
+internal sealed class TokensOfRequest(string sessionCookie)
 {
     public const int MaxTokens = 8;
 
     private const int HexDigits = 8;
 
     private readonly List<SessionToken> _tokens = new(1);
+    private List<(string Name, SessionToken Token)>? _copies;
     private List<string>? _garbage;
 
-    /// <summary>The valid tokens of the request.</summary>
+    /// <summary>The latest valid token of each origin.</summary>
     public IReadOnlyList<SessionToken> Tokens => _tokens;
 
-    /// <summary>The names of cookies to delete: malformed ones, and those over the limit.</summary>
+    /// <summary>The names of cookies to delete: malformed and denied ones, those over the limit, and outdated copies.</summary>
     public IReadOnlyList<string> Garbage => (IReadOnlyList<string>?)_garbage ?? [];
 
     /// <summary>Reads the request's tokens; <see langword="null"/> if it has none, which is nearly always.</summary>
@@ -30,31 +31,55 @@ internal sealed class TokensOfRequest
         TokensOfRequest? found = null;
         foreach (var (name, value) in cookies)
         {
-            if (IncarnationOf(name, sessionCookie) is { } incarnation) (found ??= new()).Add(name, incarnation, value);
+            if (IncarnationOf(name, sessionCookie) is { } incarnation) (found ??= new(sessionCookie)).Add(name, incarnation, value);
         }
 
+        found?.DropOutdatedCopies();
         return found;
     }
 
     public static string NameOf(string sessionCookie, int incarnation) => $"{sessionCookie}.{(uint)incarnation:x8}";
 
-    public static string ValueOf(SessionToken token) => token.Number.ToString(CultureInfo.InvariantCulture);
+    /// <summary>Drops tokens that will never be valid.</summary>
+    public void Deny(IReadOnlyList<SessionToken> denied)
+    {
+        if (denied.Count == 0) return;
+        foreach (var token in denied.ToArray().Where(_tokens.Remove)) (_garbage ??= []).Add(NameOf(sessionCookie, token.Incarnation));
+    }
+
+    public int IndexOf(int incarnation)
+    {
+        var at = _tokens.Count - 1;
+        while (at >= 0 && _tokens[at].Incarnation != incarnation) at--;
+        return at;
+    }
 
     private void Add(string name, int incarnation, string value)
     {
-        if (_tokens.Count < MaxTokens && TryParseNumber(value, out var number)) _tokens.Add(new(incarnation, number));
-        else (_garbage ??= []).Add(name);
+        var at = IndexOf(incarnation);
+        var isNumber = long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0;
+        var token = new SessionToken(incarnation, number);
+        if (!isNumber || (at < 0 && _tokens.Count == MaxTokens)) (_garbage ??= []).Add(name);
+        else if (at < 0) _tokens.Add(token);
+        else if (number > _tokens[at].Number) _tokens[at] = token;
+        if (isNumber && name.Length > sessionCookie.Length + 1 + HexDigits) (_copies ??= []).Add((name, token));
+    }
+
+    private void DropOutdatedCopies()
+    {
+        if (_copies is not { Count: > 1 }) return;
+        var origins = _copies.OrderByDescending(copy => copy.Token.Number).GroupBy(copy => copy.Token.Incarnation, copy => copy.Name);
+        (_garbage ??= []).AddRange(origins.SelectMany(names => names.Skip(1)));
     }
 
     private static int? IncarnationOf(string name, string sessionCookie)
     {
-        if (name.Length != sessionCookie.Length + 1 + HexDigits || name[sessionCookie.Length] != '.') return null;
+        var end = sessionCookie.Length + 1 + HexDigits;
+        if (name.Length < end || name[sessionCookie.Length] != '.') return null;
         if (!name.StartsWith(sessionCookie, StringComparison.Ordinal)) return null;
-        var digits = name.AsSpan(sessionCookie.Length + 1);
+        if (name.Length > end && (name[end] != '-' || name.AsSpan(end + 1).ContainsAnyExceptInRange('0', '9'))) return null;
+        var digits = name.AsSpan(sessionCookie.Length + 1, HexDigits);
         if (!uint.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var incarnation)) return null;
         return unchecked((int)incarnation);
     }
-
-    private static bool TryParseNumber(string value, out long number)
-        => long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number > 0;
 }

@@ -31,7 +31,7 @@ internal sealed class RequestAttributes(RequestSession request, WebSessions sess
         cancellationToken.ThrowIfCancellationRequested();
         // A session that was only asked for its id or its times has nothing that could be lost.
         if (IsAvailable || request.Current is { IsNew: false } or { HasChanges: true }) return;
-        await request.LookUpAsync(cancellationToken);
+        await request.Search.RunAsync(cancellationToken);
         if (!IsAvailable)
             throw new TimeoutException("A node that may hold the session did not answer; ISession.IsAvailable is false.");
     }

@@ -14,7 +14,7 @@ internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy po
 
     /// <summary>Commits for a caller who sees the receipt.</summary>
     public async ValueTask<CommitReceipt> CommitAsync(IReplicatedSession session, CommitLevel? level, CancellationToken cancellationToken)
-        => Note(session, await session.CommitAsync(level, cancellationToken));
+        => Note(session.Id, await session.CommitAsync(level, cancellationToken));
 
     /// <summary>
     /// Commits for a caller who does not see the receipt. Returns why the session accepts no more; <see langword="null"/> if it does.
@@ -26,7 +26,7 @@ internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy po
     {
         try
         {
-            Judge(session, await session.CommitAsync(level, cancellationToken));
+            Judge(session.Id, await session.CommitAsync(level, cancellationToken));
             return null;
         }
         catch (SessionEndedException ended)
@@ -56,9 +56,9 @@ internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy po
     }
 
     /// <summary>Notes a receipt. If the commit missed its level, the policy decides.</summary>
-    public CommitReceipt Judge(IReplicatedSession session, CommitReceipt receipt)
+    public CommitReceipt Judge(SessionId id, CommitReceipt receipt)
     {
-        if (!Note(session, receipt).IsSatisfied)
+        if (!Note(id, receipt).IsSatisfied)
             Missed ??= new(
                 $"The session did not reach commit level {receipt.Level}: {receipt.Missing.Count} nodes do not have it yet.",
                 receipt,
@@ -97,17 +97,17 @@ internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy po
         return receipt;
     }
 
-    private CommitReceipt Note(IReplicatedSession session, CommitReceipt receipt)
+    private CommitReceipt Note(SessionId id, CommitReceipt receipt)
     {
         if (receipt.Token is not null) LastReceipt = receipt;
         if (receipt.IsSatisfied) return receipt;
         sessions.Meter.CommitMissed();
         sessions.Log.CommitMissed(
-            session.Id.ToString(), receipt.Level, receipt.Applied.Count, receipt.Missing.Count, string.Join(", ", receipt.Missing));
+            id.ToString(), receipt.Level, receipt.Applied.Count, receipt.Missing.Count, string.Join(", ", receipt.Missing));
         return receipt;
     }
 
-    private Exception Miss(Exception reason)
+    public Exception Miss(Exception reason)
     {
         sessions.Meter.CommitMissed();
         Missed ??= new($"The session could not be committed. {reason.Message}", receipt: null, reason);

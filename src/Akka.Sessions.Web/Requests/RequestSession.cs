@@ -1,3 +1,4 @@
+using Akka.Sessions.Web.Binding;
 using Akka.Sessions.Web.Cookies;
 using Akka.Sessions.Web.Endpoints;
 using Microsoft.AspNetCore.Http;
@@ -11,22 +12,25 @@ namespace Akka.Sessions.Web.Requests;
 /// </summary>
 internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeature
 {
+    private readonly HttpContext _context;
     private readonly WebSessions _sessions;
-    private readonly RequestEndpoint _endpoint;
     private readonly RequestCommits _commits;
     private readonly SessionInUse _current = new(isRunning: false);
+    private RequestEndpoint _endpoint;
+
+    // The header was sent, or the request is over. The server may use its context for another request.
+    private bool _isClosed;
 
     public RequestSession(HttpContext context, WebSessions sessions)
     {
-        _sessions = sessions;
+        (_context, _sessions) = (context, sessions);
         _endpoint = new(context, sessions);
-        _commits = new(sessions, OnMissedCommit);
         Carried = sessions.Cookies.Read(context);
-        Answer = new(context, sessions, Carried);
+        Binding = Carried.Unsought;
+        _commits = new(sessions, OnMissedCommit);
         Values = new(this, sessions);
         Session = Values.Whole;
         CommitLevel = _endpoint.Policy.Level;
-        Former = Carried.Chosen.Former;
         if (Carried.RefusedLength is { } length) sessions.CookieRefused(length, Former);
     }
 
@@ -55,11 +59,17 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     /// <summary>The objects that the application has obtained or set.</summary>
     public ValuesOfRequest Values { get; }
 
-    public RequestCookies Carried { get; }
+    public CookiesOfRequest Carried { get; }
 
-    public AnswerCookies Answer { get; }
+    public SessionBinding Binding { get; set; }
 
-    public FormerSession Former { get; private set; }
+    /// <summary>Who signs in with this request.</summary>
+    public SignedInPerson? Person { get; set; }
+
+    /// <summary>The session that the cookie <c>.next</c> names.</summary>
+    public IReplicatedSession? Next { get; set; }
+
+    public FormerSession Former => Binding.IdState is IdState.Kept ? Binding.Chosen.Former : FormerSession.Found;
 
     public CommitLevel? CommitLevel { get; set; }
 
@@ -92,58 +102,43 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     }
 
     /// <summary>Whether the request must be served alone. Without a cookie there is no other request to wait for.</summary>
-    public bool NeedsLease => _endpoint.Policy.IsExclusive && Carried.Id is not null;
+    public bool NeedsLease => _endpoint.Policy.IsExclusive && Binding.Chosen.Id is not null;
 
     /// <summary>The first missed commit of this request that its application has not been told about.</summary>
     public MissedCommitException? Missed => _commits.Missed;
 
-    /// <summary>What a missed commit does to the answer. An exclusive request must not succeed if its changes may be lost.</summary>
-    public MissedCommitPolicy OnMissedCommit => _endpoint.Policy.IsExclusive && _sessions.Options.OnMissedCommit is MissedCommitPolicy.Log
-        ? MissedCommitPolicy.ServiceUnavailable
-        : _sessions.Options.OnMissedCommit;
+    /// <summary>What a missed commit does to the answer. Exclusive changes and those without a cookie must not be lost.</summary>
+    public MissedCommitPolicy OnMissedCommit =>
+        _sessions.Options.OnMissedCommit is MissedCommitPolicy.Log && (_endpoint.Policy.IsExclusive || !Binding.MayBegin)
+            ? MissedCommitPolicy.ServiceUnavailable
+            : _sessions.Options.OnMissedCommit;
 
-    /// <summary>The latest commit, for the next exclusive request to wait for.</summary>
-    public SessionToken? LastCommit => _commits.LastReceipt?.Token;
+    /// <summary>The latest commit, which covers the earlier ones.</summary>
+    public CommitReceipt? LastCommit => _commits.LastReceipt;
 
-    public SessionIdChange IdChange => new(this, _commits, _sessions);
+    public SessionSearch Search => new(this, _sessions);
+
+    public IdChange IdChange => new(this, _commits, _sessions);
 
     public ISession Scope(string name) => Values.Scope(name);
 
-    /// <summary>Looks for the session that the request's cookies name.</summary>
-    public async ValueTask LookUpAsync(CancellationToken cancellationToken)
+    /// <summary>Reads the endpoint's attributes, if a sign-in has used the session before the request reached the middleware.</summary>
+    public RequestSession Enter()
     {
-        if (Carried.Id is null) return;
-        var lookup = await Carried.FindAsync(_sessions.Manager, cancellationToken);
-        UseInstead(lookup.Session);
-        Former = lookup switch
-        {
-            { Session: not null } => FormerSession.Found,
-            { EndReason: SessionEndReason.Expired } => FormerSession.Expired,
-            { EndReason: SessionEndReason.Moved } => FormerSession.Moved,
-            { EndReason: SessionEndReason.Invalidated } => FormerSession.Invalidated,
-            { IsCertain: false } => FormerSession.Unanswered,
-            _ => FormerSession.Unknown,
-        };
-        if (Former is FormerSession.Unanswered) _sessions.Log.LookupUnanswered();
+        _endpoint = new(_context, _sessions);
+        CommitLevel = _endpoint.Policy.Level;
+        return this;
     }
 
     /// <summary>Takes another session, or an empty one, in place of the current one.</summary>
     public void UseInstead(IReplicatedSession? session) =>
         Current = IsReadOnly && session is not null ? new ReadOnlySession(session, _sessions.TempDataUnchanged) : session;
 
-    /// <summary>Takes the session that the visitor was found to own, though their cookie names its former id.</summary>
-    public void ReturnTo(IReplicatedSession session)
-    {
-        UseInstead(session);
-        Former = FormerSession.Found;
-    }
-
     /// <summary>Goes on with an empty session, since the current one takes no more commits.</summary>
     public void Lose(Exception reason)
     {
         Current = null;
-        Answer.IsIdWithheld = false;
-        Carried.IsSuperseded |= reason is SessionEndedException;
+        if (reason is SessionEndedException) Binding = Binding.Lost();
     }
 
     /// <summary>For callers that read; a session that is never written to is never stored.</summary>
@@ -155,8 +150,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
 
     public IReplicatedSession ForWriting()
     {
-        if (IsNew)
-            Answer.ThrowIfStarted("A session cannot be established: the response has started, so its cookie can no longer be sent.");
+        if (IsNew) ThrowIfStarted("A session cannot be established: the response has started, so its cookie can no longer be sent.");
         return CurrentOrNew();
     }
 
@@ -167,7 +161,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     /// <summary>Called where the endpoint begins to use the session. Throws if it relies on being served alone, and is not.</summary>
     public void CheckEndpoint()
     {
-        if (Answer.IsClosed) return;
+        if (_isClosed) return;
         if (_endpoint.IsOutdated) UpdatePolicy();
         _endpoint.ThrowIfNotAlone();
     }
@@ -208,7 +202,11 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     public async ValueTask CommitChangesAsync(CancellationToken cancellationToken = default)
     {
         WriteValues();
-        if (Current is not { HasChanges: true } session || !MayBeKept(session)) return;
+        if (Current is not { HasChanges: true } session) return;
+        // Middleware may set the same value at each request, and its token would keep every response out of caches. With other methods
+        // an equal value is the user's choice, and must win over an earlier concurrent write.
+        if (!_isClosed && _context.Request.Method is "GET" or "HEAD") session.DropUnchanged();
+        if (!session.HasChanges || !MayBeKept(session)) return;
         if (!_endpoint.Policy.IsReplicated && session.TryDefer()) return;
         if (await _commits.TryCommitAsync(session, LevelOf(CommitLevel), cancellationToken) is { } over) Lose(over);
     }
@@ -255,7 +253,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     }
 
     public ValueTask<CommitReceipt> RotateIdAsync(CancellationToken cancellationToken = default) =>
-        IdChange.ChangeAsync(cancellationToken);
+        IdChange.RotateAsync(cancellationToken);
 
     public ValueTask<CommitReceipt> InvalidateAsync(CancellationToken cancellationToken = default) =>
         IdChange.InvalidateAsync(cancellationToken);
@@ -270,7 +268,27 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
             : Akka.Sessions.CommitLevel.Majority;
     }
 
-    public void WriteCookies() => Answer.Write(Current, _commits.LastReceipt);
+    public void ThrowIfStarted(string message)
+    {
+        if (_isClosed || _context.Response.HasStarted) throw new InvalidOperationException(message);
+    }
 
-    private bool MayBeKept(IReplicatedSession session) => !session.IsNew || Answer.AcceptsNewSession;
+    public void Close() => _isClosed = true;
+
+    // A new session is kept only if the browser gets its cookie. One that begins beside another notes whose it is.
+    private bool MayBeKept(IReplicatedSession session)
+    {
+        if (!session.IsNew) return true;
+        if (_isClosed || !_sessions.Cookies.MayBeSent(_context)) return false;
+        if (!Binding.MayBegin)
+        {
+            Lose(_commits.Miss(new SessionUnansweredException()));
+            return false;
+        }
+
+        if (!session.HasChanges || !Binding.KeepsCookie) return true;
+        if (Binding.Cookie is { State: CookieState.Unanswered, Id: { } former }) StandIn.Note(session, former);
+        if (Person is not null) SignedInPerson.Note(session, Person);
+        return true;
+    }
 }

@@ -17,6 +17,7 @@ internal sealed class WebSessions(
     ISessionValueSerializer serializer,
     WebMeter meter,
     LoneNodes loneNodes,
+    TimeProvider clock,
     ILogger<WebSessions> log,
     RepeatedLines repeated,
     IDataProtectionProvider? protection = null,
@@ -36,7 +37,7 @@ internal sealed class WebSessions(
     /// <summary>Tells where a session is; <see langword="null"/> with a session manager of the application's own.</summary>
     public IHolderRoutes? Holders => holders;
 
-    public SessionCookies Cookies { get; } = new(options.Value, protection);
+    public SessionCookies Cookies { get; } = new(options.Value, protection, clock);
 
     public ISessionValueSerializer Serializer => serializer;
 

@@ -13,7 +13,6 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Session;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Akka.Sessions.Web.Setup;
@@ -69,35 +68,5 @@ internal static class WebSideServices
         services.AddSingleton<IValidateOptions<AkkaSessionsOptions>, AkkaSessionsOptionsValidation>();
         services.Replace(ServiceDescriptor.Singleton<IOptions<SessionsOptions>>(
             static provider => provider.GetRequiredService<IOptions<AkkaSessionsOptions>>()));
-    }
-}
-
-/// <summary>Shows that the services are registered, and which of the two ways to use them the application's pipeline has taken.</summary>
-internal sealed class WebSideMarker(IServiceProviderIsService services)
-{
-    public const string PlainWay = "app.UseSession()";
-
-    private string? _way;
-
-    /// <summary>Whether the sessions are behind ASP.NET Core's own middleware, which has its own cookie.</summary>
-    public bool IsPlain => _way == PlainWay;
-
-    /// <summary>Whether our authentication service was created, by itself or inside another one.</summary>
-    public bool SeesSignIns { get; set; }
-
-    /// <exception cref="InvalidOperationException">The pipeline already has the other way, or the host does not start the
-    /// sessions.</exception>
-    public void Claim(string way)
-    {
-        // The older web host serves requests before it has started other services, and has no step for them when the web server stops.
-        if (!services.IsService(typeof(IHost)))
-            throw new InvalidOperationException(
-                "The older web host (WebHost.CreateDefaultBuilder, WebHostBuilder) does not start the sessions. Replace "
-                + "WebHost.CreateDefaultBuilder(args).UseStartup<Startup>() by "
-                + "Host.CreateDefaultBuilder(args).ConfigureWebHostDefaults(web => web.UseStartup<Startup>()); Startup stays as it is.");
-        if (Interlocked.CompareExchange(ref _way, way, comparand: null) is { } other && other != way)
-            throw new InvalidOperationException(
-                "Both app.UseSession() and app.UseAkkaSessions() were called, and a request has one session. Keep app.UseAkkaSessions(); " +
-                "HttpContext.Session stays the same. (app.UseSession() alone works too, with less: see docs/requests.md.)");
     }
 }

@@ -1,16 +1,16 @@
+using Akka.Sessions.Web.Binding;
 using Akka.Sessions.Web.Requests;
-using Akka.Sessions.Web.Setup;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 
 namespace Akka.Sessions.Web.SigningIn;
 
 /// <summary>
-/// Stores the tickets of cookie authentication, each in a session of its own. Each sign-in creates a ticket with a new key, and ends the
-/// one that the browser had, so a stolen copy of that is worthless. An ended ticket can't be renewed. If the same person has signed in again,
-/// the former ticket ends when the browser uses the new one, or after a moment, because the browser may have sent more requests with it.
+/// Stores the tickets of cookie authentication, each in a session of its own, as <see cref="TicketDecision"/> says. Each sign-in creates a
+/// ticket with a new key, so a stolen copy of the former cookie is worthless. The former ticket stays until the response leaves.
 /// </summary>
 internal sealed class SessionTicketStore(
     WebSessions sessions, WebSideMarker marker, TimeProvider clock, IOptions<AkkaSessionTicketsOptions> options)
@@ -18,34 +18,37 @@ internal sealed class SessionTicketStore(
 {
     private bool _hasWarnedOfClocks;
 
-    private AkkaSessionTicketsOptions Options => options.Value;
+    private StoredTickets Stored => field ??= new(sessions, clock, options.Value);
 
     public Task<string> StoreAsync(AuthenticationTicket ticket) => StoreAsync(ticket, CancellationToken.None);
 
     public Task<string> StoreAsync(AuthenticationTicket ticket, CancellationToken cancellationToken) =>
-        StoreAsync(ticket, former: null, cancellationToken);
+        Stored.AddAsync(ticket, former: null, cancellationToken);
 
+    /// <summary>Cookie authentication also calls this if the browser has a ticket that was not found.</summary>
     public async Task<string> StoreAsync(AuthenticationTicket ticket, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        var key = await StoreAsync(ticket, cancellationToken);
-        KeysOfRequest.Of(httpContext).Note(key, ticket.Properties);
+        var tickets = TicketsOfRequest.Of(httpContext);
+        var former = tickets.CarriedFor(ticket.AuthenticationScheme)?.Key;
+        var key = await Stored.AddAsync(ticket, former, cancellationToken);
+        GiveUpAtResponse(httpContext, former, key, TicketStep.Replace);
+        tickets[key].Times = TicketTimes.Of(ticket.Properties);
         return key;
     }
 
     public Task<AuthenticationTicket?> RetrieveAsync(string key) => RetrieveAsync(key, CancellationToken.None);
 
-    public async Task<AuthenticationTicket?> RetrieveAsync(string key, CancellationToken cancellationToken) =>
-        (await ReadAsync(key, cancellationToken)).Ticket;
+    public Task<AuthenticationTicket?> RetrieveAsync(string key, CancellationToken cancellationToken) =>
+        ReadAsync(key, new(), cancellationToken);
 
     /// <summary>Returns the ticket with the times by which cookie authentication decides whether to renew the browser's cookie.</summary>
     public async Task<AuthenticationTicket?> RetrieveAsync(string key, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        var (found, identity) = await ReadAsync(key, cancellationToken);
-        if (found is not { } ticket) return null;
-        KeysOfRequest.Of(httpContext).Note(key, identity);
+        var noted = TicketsOfRequest.Of(httpContext)[key];
+        if (await ReadAsync(key, noted, cancellationToken) is not { } ticket) return null;
         if (TicketTimes.Of(ticket.Properties) is not { } stored) return ticket;
         var now = clock.GetUtcNow();
-        var inCookie = KeysOfRequest.Of(httpContext).TimesOf(key) ?? stored;
+        var inCookie = noted.Times ?? stored;
         if (inCookie.Fit(now)) inCookie.WriteTo(ticket.Properties);
         else if (stored.Fit(now)) stored.DueAt(now).WriteTo(ticket.Properties);
         else return WithOtherClock(ticket, stored, now);
@@ -56,114 +59,103 @@ internal sealed class SessionTicketStore(
 
     public async Task RenewAsync(string key, AuthenticationTicket ticket, CancellationToken cancellationToken)
     {
-        if (await FindAsync(key, cancellationToken) is not { } session) return;
-        if (!IsOfSamePrincipal(session, ticket))
-        {
-            throw new InvalidOperationException(
-                "A ticket cannot be renewed for another principal: "
-                + "whoever knew its key could be signed in as somebody else. Sign in anew.");
-        }
-
-        await RenewAsync(session, ticket, cancellationToken);
+        var former = await Stored.FindAsync(key, cancellationToken);
+        var step = TicketDecision.For(TicketCause.Renewal, StateOf(former), IsOfSameUser(former, ticket));
+        if (step is TicketStep.Renew) await RenewAsync(former!, ticket, read: default, cancellationToken);
+        if (step is not TicketStep.Replace) return;
+        throw new InvalidOperationException(
+            "A ticket cannot be renewed for another principal: whoever knew its key could be signed in as somebody else. Sign in anew.");
     }
 
     /// <summary>Cookie authentication also calls this for a sign-in if somebody is signed in already, or was until this request.</summary>
     public async Task RenewAsync(string key, AuthenticationTicket ticket, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        var keys = KeysOfRequest.Of(httpContext);
-        if (!keys.IsSignIn && !keys.HasEnded(key))
+        var tickets = TicketsOfRequest.Of(httpContext);
+        var (noted, cause) = (tickets[key], tickets.Cause);
+        var former = await Stored.FindAsync(noted.Key, cancellationToken);
+        // If the application's own authentication service hides sign-ins from us, other claims may mean one.
+        if (!marker.SeesSignIns && former is not null && TicketContent.Read(former)?.Principal.HasSameClaimsAs(ticket.Principal) != true)
+            cause = TicketCause.SignIn;
+        var step = TicketDecision.For(cause, noted.Key is null ? FormerTicket.None : StateOf(former), IsOfSameUser(former, ticket));
+        noted.Times = TicketTimes.Of(ticket.Properties);
+        noted.IsRefused = step is TicketStep.Refuse
+            || (step is TicketStep.Renew && !await RenewAsync(former!, ticket, noted.Identity, cancellationToken));
+        if (step is TicketStep.Renew or TicketStep.Refuse) return;
+        var follower = await Stored.AddAsync(ticket, noted.Key, cancellationToken);
+        if (step is TicketStep.Retire)
         {
-            var session = await FindAsync(Present(key, httpContext), cancellationToken);
-            // If the application's own authentication service hides sign-ins from us, this may be one.
-            if (session is null || (marker.SeesSignIns ? IsOfSamePrincipal(session, ticket) : HasSameClaims(session, ticket)))
-            {
-                if (session is not null && await RenewAsync(session, ticket, cancellationToken, keys.IdentityOf(key)))
-                    keys.Note(Present(key, httpContext), ticket.Properties);
-                else
-                    keys.MarkGone(key);
-                return;
-            }
+            TicketContent.NoteFollower(former!, follower);
+            noted.IsRefused = !await Stored.TryCommitAsync(former!, cancellationToken)
+                && TicketDecision.For(cause, FormerTicket.Missing, isSameUser: false) is TicketStep.Refuse;
         }
 
-        // The old ticket ends first, so that it does not count against the limit, and nobody is signed in if it cannot be ended.
-        var former = keys.HasEnded(key) ? null : await FindAsync(Present(key, httpContext), cancellationToken);
-        if (former is null && keys.IsOwnTicket && !keys.HasEnded(key))
-        {
-            // Somebody has signed out since this request came.
-            keys.MarkGone(key);
-            return;
-        }
-
-        var isSamePerson = former is not null && IsOfSamePrincipal(former, ticket);
-        if (isSamePerson) await RetireAsync(former!, cancellationToken);
-        else if (former is not null) await EndAsync(former, cancellationToken);
-        var follower = await StoreAsync(ticket, isSamePerson ? former!.Id : null, cancellationToken);
-        keys.Note(follower, ticket.Properties);
-        keys.Follows(key, follower);
+        if (noted.IsRefused) await Stored.GiveUpAsync(follower, isAtOnce: true);
+        else GiveUpAtResponse(httpContext, noted.Key, follower, step);
+        if (!noted.IsRefused) (noted.Key, noted.Identity) = (follower, default);
     }
 
     public Task RemoveAsync(string key) => RemoveAsync(key, CancellationToken.None);
 
-    public async Task RemoveAsync(string key, CancellationToken cancellationToken)
-    {
-        if (await FindAsync(key, cancellationToken) is { } session) await EndAsync(session, cancellationToken);
-    }
+    public Task RemoveAsync(string key, CancellationToken cancellationToken) => Stored.EndAsync(key, cancellationToken);
 
     public async Task RemoveAsync(string key, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        await RemoveAsync(Present(key, httpContext), cancellationToken);
-        KeysOfRequest.Of(httpContext).Ended(key);
+        var tickets = TicketsOfRequest.Of(httpContext);
+        var noted = tickets[key];
+        var session = tickets.Cause is TicketCause.SignOut ? await Stored.FindAsync(noted.Key, cancellationToken) : null;
+        (noted.End, noted.Key) = (await Stored.EndAsync(noted.Key, cancellationToken), null);
+        // The response with a follower's cookie may reach the browser after this one.
+        foreach (var follower in session is null ? [] : TicketContent.FollowersOf(session))
+            await Stored.EndAsync(follower, cancellationToken);
     }
 
-    private static string Present(string key, HttpContext context) =>
-        KeysOfRequest.Of(context).TryGetFollower(key, out var follower) ? follower : key;
+    /// <summary>Called after a sign-out, because cookie authentication removes only a ticket that it has found.</summary>
+    /// <exception cref="MissedCommitException">The end has missed its level, and the policy is not to log that.</exception>
+    public async Task ConfirmSignOutAsync(HttpContext context, string? scheme)
+    {
+        if (TicketsOfRequest.Of(context).CarriedFor(scheme) is not { } noted) return;
+        if (noted.Key is not null) (noted.End, noted.Key) = (await Stored.EndAsync(noted.Key, CancellationToken.None), null);
+        if (noted.End is { IsSatisfied: false } end && sessions.Options.OnMissedCommit is not MissedCommitPolicy.Log)
+            throw new MissedCommitException($"The sign-out did not reach commit level {end.Level}.", end, null);
+    }
+
+    private static FormerTicket StateOf(IReplicatedSession? session) =>
+        session is null ? FormerTicket.Missing : TicketContent.IsRetired(session) ? FormerTicket.Retired : FormerTicket.Live;
+
+    // A request that fails leaves the browser with the ticket that it had. An error page has dropped the new cookie.
+    private void GiveUpAtResponse(HttpContext context, string? former, string follower, TicketStep step) =>
+        context.Response.OnStarting(() =>
+        {
+            var hasFailed = context.Response.StatusCode >= StatusCodes.Status500InternalServerError
+                || context.Features.Get<IExceptionHandlerFeature>() is not null;
+            if (context.RequestAborted.IsCancellationRequested) return Task.CompletedTask;
+            if (!hasFailed) return Stored.GiveUpAsync(former, isAtOnce: step is TicketStep.Replace);
+            return context.Response.Headers.SetCookie.Count == 0 ? Stored.GiveUpAsync(follower, isAtOnce: true) : Task.CompletedTask;
+        });
 
     // Roles may change between two renewals, and so may a name. Not everybody has one, either.
-    private bool IsOfSamePrincipal(IReplicatedSession session, AuthenticationTicket ticket) =>
-        (Options.NameOf(ticket.Principal) is { } name && session.Principal == name)
-        || (TicketContent.Read(session) is { } present && present.Principal.HasSameSubjectAs(ticket.Principal));
+    private bool IsOfSameUser(IReplicatedSession? session, AuthenticationTicket ticket) => session is not null
+        && ((options.Value.NameOf(ticket.Principal) is { } name && session.Principal == name)
+            || (TicketContent.Read(session) is { } present && present.Principal.HasSameSubjectAs(ticket.Principal)));
 
-    private static bool HasSameClaims(IReplicatedSession session, AuthenticationTicket ticket) =>
-        TicketContent.Read(session) is { } present && present.Principal.HasSameClaimsAs(ticket.Principal);
-
-    private async Task<string> StoreAsync(AuthenticationTicket ticket, SessionId? former, CancellationToken cancellationToken)
+    private async Task<AuthenticationTicket?> ReadAsync(string key, RequestTicket noted, CancellationToken cancellationToken)
     {
-        var session = sessions.Manager.Create();
-        TicketContent.Write(session, ticket, clock.GetUtcNow(), Options);
-        if (former is { } id) TicketContent.NoteFormer(session, new TicketKey(id, Token: null).ToText());
-        var receipt = await session.CommitAsync(Options.CommitLevel, cancellationToken);
-        if (!receipt.IsSatisfied) await MissedAsync(session, receipt, cancellationToken);
-        if (session.Principal is { } principal)
-        {
-            var ended = await TicketLimit.EndSurplusAsync(sessions.Manager, principal, session.Id, Options, cancellationToken);
-            if (ended > 0) sessions.Log.OldestTicketsEnded(ended, session.Id.ToString());
-        }
-
-        return new TicketKey(session.Id, receipt.Token).ToText();
-    }
-
-    private async Task<(AuthenticationTicket? Ticket, ReadOnlyMemory<byte> Identity)> ReadAsync(
-        string key, CancellationToken cancellationToken)
-    {
-        if (await FindAsync(key, cancellationToken) is not { } session) return default;
+        if (await Stored.FindAsync(key, cancellationToken) is not { } session) return null;
         // The browser has this ticket now, so only somebody else would still bring the former one. A node that has stopped leaves that to others.
-        if (TicketContent.TakeFormer(session) is { } former && await TryCommitAsync(session, cancellationToken))
-            await RemoveAsync(former, cancellationToken);
+        if (TicketContent.TakeFormer(session) is { } former && await Stored.TryCommitAsync(session, cancellationToken))
+            await Stored.GiveUpAsync(former, isAtOnce: true);
         var ticket = TicketContent.Read(session, out var identity);
+        noted.Identity = identity;
         // A ticket without an end stays alive by being used.
         if (ticket is { Properties.ExpiresUtc: null }) session.Touch();
-        return (ticket, identity);
+        return ticket;
     }
 
-    private async Task<IReplicatedSession?> FindAsync(string text, CancellationToken cancellationToken)
+    private Task<bool> RenewAsync(
+        IReplicatedSession session, AuthenticationTicket ticket, ReadOnlyMemory<byte> read, CancellationToken cancellationToken)
     {
-        if (TicketKey.Parse(text) is not { } key) return null;
-        var found = await sessions.Manager.FindAsync(key.Id, tokens: null, cancellationToken);
-        // Waits for the commit that created the ticket, but only if the ticket is missing: a later renewal is no reason to wait.
-        if (found is { Session: null, EndReason: null } && key.Token is { } token)
-            found = await sessions.Manager.FindAsync(key.Id, [token], cancellationToken);
-        if (found is { Session: null, EndReason: null, IsCertain: false }) sessions.Log.TicketUnanswered();
-        return found.Session;
+        TicketContent.Write(session, ticket, clock.GetUtcNow(), options.Value, read);
+        return Stored.TryCommitAsync(session, cancellationToken);
     }
 
     // By this node's clock the ticket is not valid now, but its session has not ended, and sessions do not depend on equal clocks. So the
@@ -182,69 +174,5 @@ internal sealed class SessionTicketStore(
             sessions.Log.TicketOfOtherClock(difference);
         stored.DueAt(now).WriteTo(ticket.Properties);
         return ticket;
-    }
-
-    /// <returns>Whether it was stored.</returns>
-    private async Task<bool> RenewAsync(
-        IReplicatedSession session, AuthenticationTicket ticket, CancellationToken cancellationToken, ReadOnlyMemory<byte> read = default)
-    {
-        if (TicketContent.IsRetired(session)) return false;
-        TicketContent.Write(session, ticket, clock.GetUtcNow(), Options, read);
-        return await TryCommitAsync(session, cancellationToken);
-    }
-
-    private async Task RetireAsync(IReplicatedSession session, CancellationToken cancellationToken)
-    {
-        if (TicketContent.IsRetired(session)) return;
-        TicketContent.Retire(session, sessions.Options.CookieGrace);
-        await TryCommitAsync(session, cancellationToken);
-    }
-
-    private async Task<bool> TryCommitAsync(IReplicatedSession session, CancellationToken cancellationToken)
-    {
-        try
-        {
-            Note(session, await session.CommitAsync(Options.CommitLevel, cancellationToken));
-            return true;
-        }
-        catch (SessionEndedException)
-        {
-            // Somebody has signed out elsewhere meanwhile. That stays so, and the cookie names a ticket that no longer exists.
-        }
-        catch (SessionsStoppedException)
-        {
-            // A request that only reads a page must not fail because of this. Another node renews the ticket with the next request.
-            sessions.Log.TicketNotRenewed(session.Id.ToString());
-        }
-
-        return false;
-    }
-
-    private async Task EndAsync(IReplicatedSession session, CancellationToken cancellationToken)
-    {
-        try
-        {
-            Note(session, await session.InvalidateAsync(Options.CommitLevel, cancellationToken));
-        }
-        catch (SessionEndedException)
-        {
-            // Somebody else has ended it first, so there is nothing left to do.
-        }
-    }
-
-    private async Task MissedAsync(IReplicatedSession session, CommitReceipt receipt, CancellationToken cancellationToken)
-    {
-        Note(session, receipt);
-        if (sessions.Options.OnMissedCommit is MissedCommitPolicy.Log) return;
-        // Nobody will get its key, so it is ended again.
-        await session.InvalidateAsync(CommitLevel.None, cancellationToken);
-        throw new MissedCommitException($"The sign-in did not reach commit level {receipt.Level}; nobody was signed in.", receipt, null);
-    }
-
-    private void Note(IReplicatedSession session, CommitReceipt receipt)
-    {
-        if (receipt.IsSatisfied) return;
-        sessions.Meter.CommitMissed();
-        sessions.Log.TicketMissed(session.Id.ToString(), receipt.Level, string.Join(", ", receipt.Missing));
     }
 }

@@ -1,7 +1,6 @@
 using System.Security.Claims;
-using Akka.Sessions.Web.Cookies;
+using Akka.Sessions.Web.Binding;
 using Akka.Sessions.Web.Requests;
-using Akka.Sessions.Web.Setup;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -37,92 +36,102 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
     public async Task SignInAsync(HttpContext context, string? scheme, ClaimsPrincipal principal, AuthenticationProperties? properties)
     {
         var usedScheme = scheme ?? (await SchemesOf(context).GetDefaultSignInSchemeAsync())?.Name;
-        var isStoredAgain = await IsStoredAgainAsync(context, usedScheme, principal, properties);
+        var cause = await CauseAsync(context, usedScheme, principal, properties);
         // ASP.NET Core Identity also uses that scheme for what comes before a sign-in: the first of two factors, and the options of a passkey.
-        var changesId = sessions.Options.RotateIdAtSignIn && !isStoredAgain && scheme != IdentityConstants.TwoFactorUserIdScheme;
-        if (changesId) await ChangeIdAsync(context, SignedInPerson.Of(usedScheme, principal));
-        var keys = KeysOfRequest.Of(context);
-        // One sign-in may cause another, if a scheme forwards it.
-        var outer = keys.IsSignIn;
-        keys.IsSignIn = !isStoredAgain;
+        var changesId = sessions.Options.RotateIdAtSignIn && cause is not TicketCause.Renewal
+            && scheme != IdentityConstants.TwoFactorUserIdScheme;
+        // After the start of the response, authentication cannot send its cookie either, and reports that.
+        var session = changesId && !marker.IsPlain && !context.Response.HasStarted ? await SessionOfAsync(context) : null;
         try
         {
-            await inner.SignInAsync(context, scheme, principal, properties);
-            if (changesId && !sessions.Cookies.AreIn(context.Request)) LeaveOpen(context);
+            if (session is not null) await ChangeIdAsync(context, session, usedScheme, SignedInPerson.Of(usedScheme, principal));
+            await WithCauseAsync(context, cause, () => inner.SignInAsync(context, scheme, principal, properties));
         }
-        finally
+        catch
         {
-            keys.IsSignIn = outer;
+            if (session?.Binding.SignIn is SignInState.Done) session.Binding = session.Binding.SignInFailed();
+            throw;
         }
     }
 
-    public Task SignOutAsync(HttpContext context, string? scheme, AuthenticationProperties? properties) =>
-        inner.SignOutAsync(context, scheme, properties);
-
-    // Some applications store the request's own ticket again, because they keep tokens in it. Nobody signs in by that, and other requests
-    // of the browser would lose their session if the id changed. A principal that was changed in place is not noticed.
-    private async Task<bool> IsStoredAgainAsync(
-        HttpContext context, string? scheme, ClaimsPrincipal principal, AuthenticationProperties? properties)
+    public async Task SignOutAsync(HttpContext context, string? scheme, AuthenticationProperties? properties)
     {
-        var keys = KeysOfRequest.Of(context);
-        keys.IsOwnTicket = false;
-        // They may do so while the ticket is being checked (OnValidatePrincipal). Asking for it then would never return.
-        if (Checked.Value is { } schemes) return schemes.Contains(scheme);
-        if (principal is null || properties is null || scheme is null) return false;
-        var present = await inner.AuthenticateAsync(context, scheme);
-        if (!present.Succeeded) return false;
-        // Token libraries, such as Duende's, remove the time from the ticket's own properties, so that it gets a new one.
-        keys.IsOwnTicket = ReferenceEquals(present.Properties, properties)
-            || (properties.IssuedUtc is { } issued && issued == present.Properties?.IssuedUtc);
-        return keys.IsOwnTicket && present.Principal.HasSameClaimsAs(principal);
+        await WithCauseAsync(context, TicketCause.SignOut, () => inner.SignOutAsync(context, scheme, properties));
+        if (context.RequestServices?.GetService<SessionTicketStore>() is { } store)
+            await store.ConfirmSignOutAsync(context, scheme ?? (await SchemesOf(context).GetDefaultSignOutSchemeAsync())?.Name);
+    }
+
+    private static async Task WithCauseAsync(HttpContext context, TicketCause cause, Func<Task> call)
+    {
+        var tickets = TicketsOfRequest.Of(context);
+        // One call may cause another, if a scheme forwards it.
+        (var outer, tickets.Cause) = (tickets.Cause, cause);
+        try
+        {
+            await call();
+        }
+        finally
+        {
+            tickets.Cause = outer;
+        }
     }
 
     private static IAuthenticationSchemeProvider SchemesOf(HttpContext context) =>
         context.RequestServices.GetRequiredService<IAuthenticationSchemeProvider>();
 
-    private async Task ChangeIdAsync(HttpContext context, SignedInPerson? person)
-    {
-        switch (context.Features.Get<ISessionFeature>())
-        {
-            case RequestSession session:
-                await session.IdChange.SignInAsync(person);
-                break;
-            case null when context.Features.Get<ReplacedId>() is null && sessions.Cookies.AreIn(context.Request):
-                await ChangeIdInFrontAsync(context, person);
-                break;
-        }
-    }
+    // A form that another site sends comes without cookies that are SameSite=Lax. Without HTTPS the browser doesn't name the site.
+    private static bool IsFromOtherSite(HttpRequest request) =>
+        request.Headers["Sec-Fetch-Site"] is [var site] ? site == "cross-site" : request.HasFormContentType;
 
-    // The browser may still have a session: if another site sends the form, as with OpenID Connect, the browser does not send cookies with
-    // SameSite=Lax. The first request that brings the session changes its id.
-    private void LeaveOpen(HttpContext context)
+    private static async Task ChangeIdAsync(HttpContext context, RequestSession session, string? scheme, SignedInPerson? person)
     {
-        if (marker.IsPlain || context.Response.HasStarted) return;
-        context.Response.OnStarting(() =>
-        {
-            // If a session has begun in this request, nobody else knows its id.
-            if (context.Features.Get<ISessionFeature>() is not RequestSession { Id: not null }) sessions.Cookies.SendOpenSignIn(context);
-            return Task.CompletedTask;
-        });
-    }
-
-    /// <summary>
-    /// For a request that has not reached the sessions, and may never: its endpoint has none, or authentication sends the response.
-    /// </summary>
-    private async Task ChangeIdInFrontAsync(HttpContext context, SignedInPerson? person)
-    {
-        if (context.Response.HasStarted) return;
-        var session = new RequestSession(context, sessions);
-        await session.LookUpAsync(context.RequestAborted);
-        await session.IdChange.SignInAsync(person);
+        if (await OnlyIssuesTokensAsync(context, scheme, person, session)) return;
+        // A browser that has hung up would never get the new id.
+        context.RequestAborted.ThrowIfCancellationRequested();
+        await session.IdChange.SignInAsync(person, IsFromOtherSite(context.Request));
+        // Nobody is signed in by a request that fails anyway.
         if (session.OnMissedCommit is not MissedCommitPolicy.Log && session.Missed is { } missed) throw missed;
-        if (session.IdChange.Replaced is not { } replaced) return;
-        context.Features.Set(replaced);
+    }
+
+    // Bearer tokens and OpenIddict use SignInAsync to issue tokens. That signs nobody in if the user is signed in already.
+    private static async Task<bool> OnlyIssuesTokensAsync(
+        HttpContext context, string? scheme, SignedInPerson? person, RequestSession session)
+    {
+        if (person is null || scheme is null || Checked.Value is not null) return false;
+        if (await SchemesOf(context).GetSchemeAsync(scheme) is not { } used || SignedInPerson.IsCookie(used)) return false;
+        return person.Owns(session.Current)
+            || (await SignedInPerson.InAsync(context)).Exists(present => present.Principal.HasSameSubjectAs(person.Principal));
+    }
+
+    // Some applications store the request's own ticket again, because they keep tokens in it. Nobody signs in by that, and other requests
+    // of the browser would lose their session if the id changed. A principal that was changed in place is not noticed.
+    private async Task<TicketCause> CauseAsync(
+        HttpContext context, string? scheme, ClaimsPrincipal principal, AuthenticationProperties? properties)
+    {
+        // They may do so while the ticket is being checked (OnValidatePrincipal). Asking for it then would never return.
+        if (Checked.Value is { } schemes) return schemes.Contains(scheme) ? TicketCause.Renewal : TicketCause.SignIn;
+        if (principal is null || properties is null || scheme is null) return TicketCause.SignIn;
+        var present = await inner.AuthenticateAsync(context, scheme);
+        // Token libraries, such as Duende's, remove the time from the ticket's own properties, so that it gets a new one.
+        var isOwnTicket = present.Succeeded && (ReferenceEquals(present.Properties, properties)
+            || (properties.IssuedUtc is { } issued && issued == present.Properties?.IssuedUtc));
+        if (!isOwnTicket) return TicketCause.SignIn;
+        return present.Principal!.HasSameClaimsAs(principal) ? TicketCause.Renewal : TicketCause.Refresh;
+    }
+
+    private async Task<RequestSession> SessionOfAsync(HttpContext context)
+    {
+        var present = context.Features.Get<ISessionFeature>() as RequestSession ?? context.Features.Get<RequestSession>();
+        if (present is not null) return present;
+        // The request has not reached the middleware, and may never: its endpoint has no session, or authentication sends the response.
+        var session = new RequestSession(context, sessions);
+        await session.Search.RunAsync(context.RequestAborted);
+        context.Features.Set(session);
         context.Response.OnStarting(() =>
         {
-            // If the request has reached the sessions since, they send the cookie.
-            if (context.Features.Get<ISessionFeature>() is null) session.WriteCookies();
+            if (context.Features.Get<ISessionFeature>() is null) new ResponseCookies(context, sessions).Write(session, hasFailed: false);
             return Task.CompletedTask;
         });
+        return session;
     }
 }

@@ -1,5 +1,4 @@
 using Akka.Sessions.Web.Requests;
-using Akka.Sessions.Web.Setup;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -11,6 +10,7 @@ namespace Akka.Sessions.Web.SigningIn;
 /// </summary>
 internal static class SignInServices
 {
+    // The inner service is registered as an object, because some decorators fail at a keyed IAuthenticationService.
     private static readonly object InnerKey = new();
 
     public static void AddSignInService(this IServiceCollection services)
@@ -20,7 +20,7 @@ internal static class SignInServices
         services.Add(present is null ? Usual() : Keyed(present));
         services.Add(ServiceDescriptor.Describe(
             typeof(IAuthenticationService),
-            static provider => provider.GetKeyedService<IAuthenticationService>(InnerKey) is { } inner ? Around(inner, provider) : null!,
+            static provider => provider.GetKeyedService<object>(InnerKey) is IAuthenticationService inner ? Around(inner, provider) : null!,
             present?.Lifetime ?? ServiceLifetime.Scoped));
     }
 
@@ -53,10 +53,9 @@ internal static class SignInServices
 
     private static ServiceDescriptor Keyed(ServiceDescriptor present) => present switch
     {
-        { ImplementationInstance: { } instance } => new(typeof(IAuthenticationService), InnerKey, instance),
-        { ImplementationFactory: { } factory } =>
-            new(typeof(IAuthenticationService), InnerKey, (provider, _) => factory(provider), present.Lifetime),
-        _ => new(typeof(IAuthenticationService), InnerKey, present.ImplementationType!, present.Lifetime),
+        { ImplementationInstance: { } instance } => new(typeof(object), InnerKey, instance),
+        { ImplementationFactory: { } factory } => new(typeof(object), InnerKey, (provider, _) => factory(provider), present.Lifetime),
+        _ => new(typeof(object), InnerKey, present.ImplementationType!, present.Lifetime),
     };
 
     // AddAuthentication adds its service only if there is none, so ours wraps what it would add. It is not called here, because an
@@ -65,7 +64,7 @@ internal static class SignInServices
     {
         var usual = new ServiceCollection().AddAuthenticationCore().Last(service => service.ServiceType == typeof(IAuthenticationService));
         return ServiceDescriptor.DescribeKeyed(
-            typeof(IAuthenticationService),
+            typeof(object),
             InnerKey,
             (provider, _) => provider.GetService<IAuthenticationSchemeProvider>() is null
                 ? null!

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using Akka.Sessions.Web.Requests;
 using Microsoft.AspNetCore.Authentication;
 
 namespace Akka.Sessions.Web.SigningIn;
@@ -13,11 +14,12 @@ internal static class TicketContent
     /// <summary>The full name of the attribute <see cref="Ticket"/> in a session. Only sessions with a ticket have it.</summary>
     public const string KeptName = $"akka.scope.{ScopeName}/{Ticket}";
 
-    private const string ScopeName = "authentication";
+    private const string ScopeName = SignedInPerson.ScopeName;
     private const string Ticket = "ticket";
     private const string Times = "times";
     private const string Retired = "retired";
     private const string Former = "former";
+    private const string Follower = "follower-";
 
     private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(1);
 
@@ -54,23 +56,24 @@ internal static class TicketContent
     }
 
     /// <summary>Lets the ticket end soon, however often it is used. It does not count as a sign-in any more, and can't be renewed.</summary>
-    public static void Retire(IReplicatedSession session, TimeSpan life)
+    public static bool Retire(IReplicatedSession session, TimeSpan life)
     {
         var scope = session.Scope(ScopeName);
-        if (!scope.TryGetValue(Ticket, out var identity)) return;
+        if (!scope.TryGetValue(Ticket, out var identity)) return false;
         // In this order, because a session may have no room for both.
         scope.Remove(Ticket);
         scope.Set(Retired, identity.ToArray());
         EndAfter(session, life);
+        return true;
     }
 
     public static bool IsRetired(IReplicatedSession session) => session.Scope(ScopeName).TryGetValue(Retired, out _);
 
-    /// <summary>Notes the key of the retired ticket that this one follows, until <see cref="TakeFormer"/>.</summary>
+    /// <summary>Notes the key of the ticket that this one follows, until <see cref="TakeFormer"/>.</summary>
     public static void NoteFormer(IReplicatedSession session, string key) =>
         session.Scope(ScopeName).Set(Former, Encoding.ASCII.GetBytes(key));
 
-    /// <summary>Returns the key of the retired ticket at the first use of this one, and later null.</summary>
+    /// <summary>Returns the key of the former ticket at the first use of this one, and later null.</summary>
     public static string? TakeFormer(IReplicatedSession session)
     {
         var scope = session.Scope(ScopeName);
@@ -78,6 +81,15 @@ internal static class TicketContent
         scope.Remove(Former);
         return Encoding.ASCII.GetString(former.Span);
     }
+
+    /// <summary>Notes the key of a ticket that follows this one. A sign-out with this ticket ends that one, too.</summary>
+    public static void NoteFollower(IReplicatedSession session, string key) =>
+        SignedInPerson.TrySet(session, $"{Follower}{TicketKey.Parse(key)?.Id}", Encoding.ASCII.GetBytes(key));
+
+    public static IEnumerable<string> FollowersOf(IReplicatedSession session) =>
+        from name in session.Scope(ScopeName).Names
+        where name.StartsWith(Follower, StringComparison.Ordinal)
+        select session.Scope(ScopeName).TryGetValue(name, out var key) ? Encoding.ASCII.GetString(key.Span) : "";
 
     public static AuthenticationTicket? Read(IReplicatedSession session) => Read(session, out _);
 

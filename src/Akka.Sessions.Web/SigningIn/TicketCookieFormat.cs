@@ -9,7 +9,7 @@ namespace Akka.Sessions.Web.SigningIn;
 /// replaced the key, and the times of the ticket. If a browser missed the response that renewed its cookie, it brings the former times, and
 /// gets another cookie.
 /// </summary>
-internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket> inner, IHttpContextAccessor request)
+internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket> inner, string scheme, IHttpContextAccessor request)
     : ISecureDataFormat<AuthenticationTicket>
 {
     // A constant of CookieAuthenticationHandler since its first release; cookies of all releases carry it.
@@ -27,19 +27,18 @@ internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket>
     private AuthenticationTicket? Completed(AuthenticationTicket data)
     {
         if (request.HttpContext is not { } context || data.Principal.FindFirst(KeyClaim) is not { } claim) return data;
-        var keys = KeysOfRequest.Of(context);
-        if (keys.IsGone(claim.Value)) return null;
-        var key = keys.TryGetFollower(claim.Value, out var follower) ? follower : claim.Value;
+        if (TicketsOfRequest.Of(context)[claim.Value] is not { IsRefused: false, Key: { } key } noted) return null;
         var identity = new ClaimsIdentity([new(KeyClaim, key, ClaimValueTypes.String, claim.Issuer)], claim.Subject?.AuthenticationType);
         var properties = data.Properties.Clone();
-        keys.TimesOf(key)?.WriteTo(properties);
+        noted.Times?.WriteTo(properties);
         return new(new ClaimsPrincipal(identity), properties, data.AuthenticationScheme);
     }
 
     private AuthenticationTicket? Noted(AuthenticationTicket? data)
     {
-        if (request.HttpContext is { } context && data?.Principal.FindFirst(KeyClaim) is { } claim)
-            KeysOfRequest.Of(context).Note(claim.Value, data.Properties);
+        if (request.HttpContext is not { } context || data?.Principal.FindFirst(KeyClaim) is not { } claim) return data;
+        var noted = TicketsOfRequest.Of(context)[claim.Value];
+        (noted.Scheme, noted.Times) = (scheme, TicketTimes.Of(data.Properties));
         return data;
     }
 }

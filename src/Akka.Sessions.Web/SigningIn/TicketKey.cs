@@ -8,9 +8,9 @@ namespace Akka.Sessions.Web.SigningIn;
 /// </summary>
 internal readonly record struct TicketKey(SessionId Id, SessionToken? Token)
 {
-    public static TicketKey? Parse(string text)
+    public static TicketKey? Parse(string? text)
     {
-        var parts = text.Split('.', 4);
+        var parts = (text ?? "").Split('.', 4);
         if (!SessionId.TryParse(parts[0], out var id)) return null;
         if (parts.Length != 3) return parts.Length == 1 ? new(id, null) : null;
         return uint.TryParse(parts[1], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var incarnation)

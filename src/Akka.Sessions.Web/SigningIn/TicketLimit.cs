@@ -10,12 +10,14 @@ internal static class TicketLimit
 
     /// <returns>How many were ended.</returns>
     public static async Task<int> EndSurplusAsync(
-        ISessionManager manager, string principal, SessionId newest, AkkaSessionTicketsOptions options, CancellationToken cancellationToken)
+        ISessionManager manager, IReplicatedSession newest, SessionId? former, AkkaSessionTicketsOptions options,
+        CancellationToken cancellationToken)
     {
-        if (options.MaxTicketsPerPrincipal is not { } most) return 0;
+        if (options.MaxTicketsPerPrincipal is not { } most || newest.Principal is not { } principal) return 0;
         var ended = 0;
         // The newest ticket stays, even if it looks older because of another node's clock.
-        var others = (await TicketsOfAsync(manager, principal, cancellationToken)).Where(ticket => ticket.Hash != newest.ToString());
+        string?[] spared = [newest.Id.ToString(), former?.ToString()];
+        var others = (await TicketsOfAsync(manager, principal, cancellationToken)).Where(ticket => !spared.Contains(ticket.Hash));
         foreach (var ticket in others.OrderByDescending(ticket => ticket.Created).Skip(most - 1))
         {
             if (await manager.EndAsync(ticket.Hash, options.CommitLevel, cancellationToken)) ended++;

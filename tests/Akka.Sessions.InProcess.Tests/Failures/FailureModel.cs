@@ -129,6 +129,34 @@ internal static class FailureModel
             "LostBatchesTests.What_its_origin_no_longer_keeps_it_may_have_only_as_a_guest",
             "RemovedAgainTests.A_says_again_that_it_has_removed_it",
         ],
+        ["The former session and the stand-in have the same attribute"] =
+        [
+            "StandInTests.The_former_session_gets_the_attributes_that_it_lacks_when_it_is_back",
+        ],
+        ["The session has got its id while nodes were apart; `OnMissedCommit` isn't `Log`"] =
+        [
+            "StandInTests.With_the_policy_503_a_session_that_began_while_nodes_were_apart_gets_no_stand_in_on_the_other_side",
+        ],
+        ["A node finds neither the session nor its stand-in"] =
+        [
+            "StandInTests.If_both_cookies_are_unanswered_a_write_gets_a_503_and_a_read_is_served",
+        ],
+        ["A request writes without a signed-in user, while another request changes the id"] =
+        [
+            "LateAnswerTests.A_request_that_comes_with_the_former_id_and_is_answered_after_the_login_takes_nothing_from_it",
+        ],
+        ["The response to a sign-in never reaches the browser"] =
+        [
+            "LateAnswerTests.The_same_person_who_signs_in_again_has_the_session_back_and_nobody_else_has",
+        ],
+        ["Two users who share an id sign in on different sides of a cut"] =
+        [
+            "ExplorerTests.Every_order_of_requests_keeps_the_promises",
+        ],
+        ["A user signs out on one side of a cut, while a request of that browser signs in again on the other"] =
+        [
+            "ExplorerTests.Every_order_of_requests_keeps_the_promises",
+        ],
         ["The network is cut; list of nodes or `AutoDowning`"] =
         [
             "ReunionTests.Two_nodes_that_went_on_alone_during_a_cut_become_one_cluster_with_the_writes_of_both",

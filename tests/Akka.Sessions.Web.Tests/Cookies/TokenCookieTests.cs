@@ -80,6 +80,32 @@ public sealed class TokenCookieTests
         Assert.Equal("3", browser.Cookies[OwnToken]);
     }
 
+    [Fact]
+    public async Task A_browser_that_gets_the_responses_in_another_order_still_names_the_latest_commit()
+    {
+        await using var app = await WebApp.ServingAsync(Write, options => options.CookieGrace = TimeSpan.FromMinutes(10));
+        app.Manager.OtherIsBehind = true;
+        var browser = app.Visit();
+        await browser.GetAsync();
+
+        Answer[] answers = [await browser.LoseAsync("/"), await browser.LoseAsync("/"), await browser.LoseAsync("/")];
+        foreach (var answer in answers.Reverse()) browser.Keep(answer);
+        await browser.GetAsync("/read");
+
+        Assert.Equal([new SessionToken(0xaa, 4)], app.Manager.Searches.Last().Tokens);
+        Assert.Equal([OwnToken, $"{OwnToken}-4"], browser.TokenCookies.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task No_cache_may_store_a_response_that_deletes_a_token()
+    {
+        await using var app = await WebApp.ServingAsync(Write);
+
+        var answer = await app.Visit().WithSession(SessionId.New()).With(OwnToken, "nonsense").GetAsync("/read");
+
+        Assert.True(answer.Headers.CacheControl is { NoStore: true });
+    }
+
     [Theory]
     [InlineData("0")]
     [InlineData("-1")]

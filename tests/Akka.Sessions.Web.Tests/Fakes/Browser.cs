@@ -21,6 +21,11 @@ internal sealed class Browser(HttpMessageHandler handler, Uri address) : IDispos
     /// <summary>The header of that name in each request.</summary>
     public string? Accept { get; set; }
 
+    public HttpMethod Method { get; set; } = HttpMethod.Get;
+
+    /// <summary>The header <c>Sec-Fetch-Site</c> in each request.</summary>
+    public string? Site { get; set; }
+
     public Browser With(string name, string value)
     {
         Cookies[name] = value;
@@ -72,7 +77,8 @@ internal sealed class Browser(HttpMessageHandler handler, Uri address) : IDispos
     /// <summary>Sends a request whose answer never comes to this browser.</summary>
     public async Task<Answer> LoseAsync(string path)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path);
+        using var request = new HttpRequestMessage(Method, path);
+        if (Site is not null) request.Headers.Add("Sec-Fetch-Site", Site);
         if (_header is not "" && (_header is not null || Cookies.Count > 0))
             request.Headers.Add("Cookie", _header ?? string.Join("; ", Cookies.Select(cookie => $"{cookie.Key}={cookie.Value}")));
         if (Accept is not null) request.Headers.Add("Accept", Accept);

@@ -6,7 +6,7 @@ namespace Akka.Sessions.Web.Tests.Fakes;
 /// A cluster of one node and imagination: sessions live in a dictionary, and a test says which members miss a commit, which ids ended,
 /// and how long a commit or a search takes.
 /// </summary>
-internal sealed class FakeSessionManager : ISessionManager
+internal class FakeSessionManager : ISessionManager
 {
     public static readonly MemberId Self = new("akka.tcp://test@10.0.0.1:4053", 0x0000_00aa);
     public static readonly MemberId Other = new("akka.tcp://test@10.0.0.2:4053", 0x0000_00bb);

@@ -56,6 +56,17 @@ public sealed class SignInServicesTests
         }
     }
 
+    // Finbuckle.MultiTenant up to 10.1.1 decorates each of them, and fails at one with a key.
+    [Fact]
+    public void No_authentication_service_is_registered_with_a_key()
+    {
+        var services = new ServiceCollection();
+        services.AddAuthentication();
+        services.AddAkkaSessions();
+
+        Assert.False(Assert.Single(services, service => service.ServiceType == typeof(IAuthenticationService)).IsKeyedService);
+    }
+
     [Fact]
     public async Task An_application_without_authentication_stays_one()
     {

@@ -41,40 +41,47 @@ public sealed class UnconfirmedSignInTests
     [InlineData("/in")]
     [InlineData("/front/in")]
     [InlineData("/front/on")]
-    public async Task An_id_that_a_silent_member_may_know_is_not_kept(string path)
-    {
-        await using var app = await StartAsync();
-        app.Manager.IsCertain = false;
-        var browser = app.Visit().WithSession(SessionId.New());
-
-        await browser.GetAsync(path);
-
-        Assert.Null(browser.SessionCookie);
-        Assert.True(browser.Cookies.ContainsKey(Door.CookieName));
-    }
-
-    [Theory]
-    [InlineData("/in-and-write")]
-    [InlineData("/front/on/write")]
-    public async Task It_is_replaced_by_that_of_a_session_that_the_same_request_begins(string path)
+    public async Task An_id_that_a_silent_member_may_know_is_kept_until_its_session_is_found_and_is_changed_then(string path)
     {
         await using var app = await StartAsync();
         app.Manager.IsCertain = false;
         var planted = SessionId.New();
         var browser = app.Visit().WithSession(planted);
 
-        var answer = await browser.GetAsync(path);
+        await browser.GetAsync(path);
+        Assert.Equal(planted, browser.SessionId);
+        Assert.True(browser.Cookies.ContainsKey(Door.CookieName));
+        app.Manager.Stored[planted] = new(app.Manager.Now);
+        await browser.GetAsync();
+
+        Assert.Equal(SessionEndReason.Moved, app.Manager.Ended[planted]);
+        Assert.Equal(Assert.Single(app.Manager.Stored.Keys), browser.SessionId);
+    }
+
+    [Theory]
+    [InlineData("/in-and-write")]
+    [InlineData("/front/on/write")]
+    public async Task What_the_same_request_writes_joins_that_session_under_its_new_id(string path)
+    {
+        await using var app = await StartAsync();
+        app.Manager.IsCertain = false;
+        var planted = SessionId.New();
+        var browser = app.Visit().WithSession(planted);
+
+        await browser.GetAsync(path);
+        app.Manager.Stored[planted] = new(app.Manager.Now) { Attributes = { ["before"] = [1] } };
+        await browser.GetAsync();
 
         Assert.NotEqual(planted, browser.SessionId);
-        Assert.Equal(browser.SessionCookie, answer.SessionCookie.Value.ToString());
-        Assert.Contains(browser.SessionId, app.Manager.Stored.Keys);
+        Assert.Equal(Assert.Single(app.Manager.Stored.Keys), browser.SessionId);
+        Assert.Superset(new HashSet<string> { "before", "cart" }, app.Manager.Stored[browser.SessionId].Attributes.Keys.ToHashSet());
     }
 
     [Theory]
     [InlineData("/in")]
     [InlineData("/front/in")]
     [InlineData("/front/on")]
-    public async Task It_is_replaced_by_that_of_the_session_that_has_begun_meanwhile(string path)
+    public async Task A_session_that_has_begun_meanwhile_gets_another_id_and_takes_the_place_of_one_that_nobody_knows(string path)
     {
         await using var app = await StartAsync();
         app.Manager.IsCertain = false;
@@ -85,6 +92,8 @@ public sealed class UnconfirmedSignInTests
         Assert.Equal(planted, browser.SessionId);
 
         await browser.GetAsync(path);
+        app.Manager.IsCertain = true;
+        await browser.GetAsync();
 
         Assert.Equal(SessionEndReason.Moved, app.Manager.Ended[begun]);
         Assert.Equal(Assert.Single(app.Manager.Stored.Keys), browser.SessionId);

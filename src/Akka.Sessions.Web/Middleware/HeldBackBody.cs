@@ -3,7 +3,7 @@ using Akka.Sessions.Node;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Akka.Sessions.Web.Responses;
+namespace Akka.Sessions.Web.Middleware;
 
 /// <summary>A response body that sends nothing before the session is committed, and nothing at all if the response is refused.</summary>
 internal sealed class HeldBackBody : StreamResponseBodyFeature, IHttpResponseBodyFeature

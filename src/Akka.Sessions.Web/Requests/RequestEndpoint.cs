@@ -1,8 +1,8 @@
-using Akka.Sessions.Web.Requests;
+using Akka.Sessions.Web.Endpoints;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
 
-namespace Akka.Sessions.Web.Endpoints;
+namespace Akka.Sessions.Web.Requests;
 
 /// <summary>
 /// The endpoint of a request, and what its attributes say about the session. An error page is another endpoint that runs for the same

@@ -1,6 +1,6 @@
 using System.Security.Claims;
 
-namespace Akka.Sessions.Web.SigningIn;
+namespace Akka.Sessions.Web.Requests;
 
 /// <summary>Compares principals by their claims, since a name may be missing, or belong to several people.</summary>
 internal static class ClaimsOfPrincipal

@@ -1,9 +1,8 @@
-using Akka.Sessions.Web.Responses;
-using Akka.Sessions.Web.SigningIn;
+using Akka.Sessions.Web.Requests;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Akka.Sessions.Web.Requests;
+namespace Akka.Sessions.Web.Middleware;
 
 /// <summary>
 /// Gives each request its session: finds the one that the request's cookies name, runs the rest of the pipeline with it, and commits what
@@ -27,7 +26,7 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
 
     private Task ServeAsync(HttpContext context)
     {
-        var session = new RequestSession(context, sessions);
+        var session = context.Features.Get<RequestSession>()?.Enter() ?? new RequestSession(context, sessions);
         return session.NeedsLease ? ServeAloneAsync(context, session) : ServeAsync(context, session);
     }
 
@@ -48,7 +47,7 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
         {
             // The next exclusive request must find what this one has changed, even if this one has failed.
             await session.CommitOrLogAsync();
-            lease.LastCommit = session.LastCommit;
+            lease.LastCommit = session.LastCommit?.Token;
         }
     }
 
@@ -56,7 +55,7 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
     {
         try
         {
-            var id = await session.Carried.ChooseAsync(sessions.Manager, context.RequestAborted);
+            var id = await session.Search.ChooseAsync(context.RequestAborted);
             return await sessions.Manager.AcquireAsync(id, context.RequestAborted);
         }
         catch (Exception refusal) when (refusal is SessionNotLeasedException or SessionsStoppedException)
@@ -68,19 +67,13 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
 
     private async Task ServeAsync(HttpContext context, RequestSession session)
     {
-        if (session.Carried.Id is not null)
-        {
-            await session.LookUpAsync(context.RequestAborted);
-            if (session.Former is FormerSession.Unknown) sessions.LoneNodes.OnUnknownSession(context);
-        }
-
+        await session.Search.RunAsync(context.RequestAborted);
+        if (session.Former is FormerSession.Unknown && session.Binding.Chosen.Id is not null) sessions.LoneNodes.OnUnknownSession(context);
         context.Features.Set<ISessionFeature>(session);
         context.Features.Set<IReplicatedSessionFeature>(session);
         var answer = new RequestAnswer(context, session, sessions);
         answer.Register();
-        if (session.Carried is { IsSignInOpen: true, Id: not null }) await ConcludeSignInAsync(context, session);
-        // Whoever signed in has the session, also with requests that the browser sent before it got the new id.
-        else if (session.Former is FormerSession.Moved) await session.IdChange.ConcludeSignInAsync(await SignedInPerson.InAsync(context));
+        if (session.Binding.NeedsUser) await ArriveAsync(context, session);
         session.BeginUse();
         try
         {
@@ -92,15 +85,14 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
         }
     }
 
-    // Somebody has signed in with a request that did not bring the session. The page that follows may send several requests at once. If each
-    // of them changed the id, all would lose the session. So they come one by one, and only the first changes it.
-    private async Task ConcludeSignInAsync(HttpContext context, RequestSession session)
+    // The page after a sign-in may send several requests at once. Without a known user each would choose another id, so they take turns.
+    private async Task ArriveAsync(HttpContext context, RequestSession session)
     {
-        if (session is { Current: null, Former: not FormerSession.Moved }) return;
-        using var lease = session.NeedsLease ? null : await TryAcquireAsync(context, session);
-        await session.LookUpAsync(context.RequestAborted);
-        await session.IdChange.ConcludeSignInAsync(await SignedInPerson.InAsync(context));
-        lease?.LastCommit = session.LastCommit;
+        var takesTurn = session is { Binding: { HasMark: true, Next.Id: null }, IsNew: false, NeedsLease: false };
+        using var lease = takesTurn ? await TryAcquireAsync(context, session) : null;
+        if (takesTurn) await session.Search.RunAsync(context.RequestAborted);
+        await session.IdChange.ArriveAsync(await SignedInPerson.InAsync(context));
+        lease?.LastCommit = session.LastCommit?.Token;
     }
 
     private async Task ServeErrorPageAsync(HttpContext context, RequestSession session)

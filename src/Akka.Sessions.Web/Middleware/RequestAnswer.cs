@@ -2,7 +2,7 @@ using Akka.Sessions.Web.Requests;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Akka.Sessions.Web.Responses;
+namespace Akka.Sessions.Web.Middleware;
 
 /// <summary>
 /// Ties the commits of a request to its response: one before the first byte, one at the end of the pipeline, and one after the response.
@@ -132,6 +132,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
         }
         catch
         {
+            _hasFailed = true;
             // What was changed before the failure is kept. Not every server calls OnCompleted for a failed response.
             await session.CommitOrLogAsync();
             throw;
@@ -145,7 +146,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
     {
         await CommitFirstAsync();
         if (StaysOpen) session.EndUse();
-        session.WriteCookies();
+        new ResponseCookies(context, sessions).Write(session, hasFailed: IsRefused || _hasFailed);
     }
 
     // Commits even if nothing was sent yet: a browser that hangs up now must not lose its changes.
@@ -167,7 +168,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
     // Commits what a failed request or the OnCompleted callbacks of others have changed.
     private async Task OnCompletedAsync()
     {
-        session.Answer.Close();
+        session.Close();
         await session.CommitOrLogAsync();
     }
 

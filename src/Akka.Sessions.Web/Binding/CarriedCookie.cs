@@ -1,0 +1,60 @@
+namespace Akka.Sessions.Web.Binding;
+
+/// <summary>The session cookie or the cookie <c>.next</c>, as it came with a request.</summary>
+/// <param name="Id">The session that it names; <see langword="null"/> if it names none, or did not come.</param>
+/// <param name="Route">The node that it binds the browser to.</param>
+/// <param name="Former">What had become of the session when the request came.</param>
+/// <param name="State">What the response may do with the cookie.</param>
+internal readonly record struct CarriedCookie(SessionId? Id, string? Route, FormerSession Former, CookieState State = CookieState.Dead)
+{
+    /// <summary>Of several cookies, the one with the highest weight counts.</summary>
+    public int Weight => Former switch
+    {
+        FormerSession.Found => 5,
+        FormerSession.Unanswered => 4,
+        FormerSession.Expired or FormerSession.Moved or FormerSession.Invalidated => 3,
+        _ => Id is not null ? 2 : Former is FormerSession.None ? 0 : 1,
+    };
+
+    public bool IsMoved => Former is FormerSession.Moved && State is not CookieState.Ended;
+
+    public bool MayLive => Former is not (FormerSession.Expired or FormerSession.Invalidated or FormerSession.Unknown);
+
+    /// <param name="lookup">The result of looking for its session.</param>
+    /// <param name="grace">For how long after the end of a session another response may be bringing the browser a new cookie.</param>
+    public CarriedCookie After(SessionLookup lookup, TimeSpan grace)
+    {
+        var ended = lookup.EndedFor < grace ? CookieState.Superseded : CookieState.Dead;
+        return lookup switch
+        {
+            { Session: not null } => new(Id, Route, FormerSession.Found, CookieState.Live),
+            // No request ends a session that expires, so no response brings the browser another cookie then.
+            { EndReason: SessionEndReason.Expired } => new(Id, Route, FormerSession.Expired),
+            { EndReason: SessionEndReason.Moved } => new(Id, Route, FormerSession.Moved, ended),
+            { EndReason: SessionEndReason.Invalidated } => new(Id, Route, FormerSession.Invalidated, ended),
+            { IsCertain: false } => new(Id, Route, FormerSession.Unanswered, CookieState.Unanswered),
+            _ => new(Id, Route, FormerSession.Unknown),
+        };
+    }
+}
+
+internal enum CookieState
+{
+    /// <summary>The browser has no such cookie, or its session no longer exists. The response may replace it.</summary>
+    Dead,
+
+    /// <summary>Its session was found.</summary>
+    Live,
+
+    /// <summary>A node that may have its session did not answer. The cookie stays, because a later request may find the session.</summary>
+    Unanswered,
+
+    /// <summary>Another site has sent the sign-in, so the browser may have kept the cookie back. The cookie stays.</summary>
+    Unseen,
+
+    /// <summary>Another request has just ended its session or changed the id. That request's response decides about the cookie.</summary>
+    Superseded,
+
+    /// <summary>This request has ended or given up its session.</summary>
+    Ended,
+}

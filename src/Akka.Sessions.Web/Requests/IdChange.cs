@@ -1,0 +1,216 @@
+using Akka.Sessions.Web.Binding;
+using Akka.Sessions.Web.Endpoints;
+
+namespace Akka.Sessions.Web.Requests;
+
+/// <summary>Changes, follows or ends the id of a request's session, and tells its <see cref="SessionBinding"/> what came of that.</summary>
+internal sealed class IdChange(RequestSession request, RequestCommits commits, WebSessions sessions)
+{
+    // A session's id changes at each sign-in, so a former id may be several changes behind.
+    private const int MaxChangesFollowed = 16;
+
+    private SessionBinding Binding
+    {
+        get => request.Binding;
+        set => request.Binding = value;
+    }
+
+    // A read-only endpoint only promises that it leaves the session alone itself.
+    private IReplicatedSession? Writable => request.Current is { } session ? ReadOnlySession.Unguarded(session) : null;
+
+    /// <summary>For <see cref="IReplicatedSessionFeature.RotateIdAsync"/>.</summary>
+    public async ValueTask<CommitReceipt> RotateAsync(CancellationToken cancellationToken)
+    {
+        if (request.IsReadOnly) throw ReadOnlySession.Refusal("its id was not changed");
+        request.ThrowIfStarted("The session id cannot be changed: the response has started, so the new cookie can no longer be sent.");
+        // The next request may find the session after all, under an id that somebody else may know.
+        var isUnanswered = Binding.Cookie.State is CookieState.Unanswered;
+        if (isUnanswered && (!request.IsNew || request.OnMissedCommit is MissedCommitPolicy.Log)) Binding = Binding.GivenUp();
+        if (request.Current is { IsNew: false } session)
+        {
+            request.Values.WriteChanged();
+            return await ChangeAsync(session, person: null, cancellationToken);
+        }
+
+        // No browser has the id of a new session yet, so nobody can have planted it.
+        var receipt = await request.CommitAsync(cancellationToken: cancellationToken);
+        return isUnanswered ? commits.Unreached(request.Former, receipt) : receipt;
+    }
+
+    /// <summary>Called before the endpoint runs, if the state needs to know who is signed in.</summary>
+    public async ValueTask ArriveAsync(List<SignedInPerson> persons)
+    {
+        var standIn = Binding.HasBoth ? request.Next : null;
+        // What a sign-in has written replaces what a former user has left.
+        var isOwn = Binding.HasMark && persons.Exists(person => person.Owns(standIn));
+        try
+        {
+            foreach (var person in persons) await FollowAsync(person);
+            if (Binding.ChangesIdAtArrival(persons.Count == 0 ? null : persons.Exists(person => person.Owns(request.Current))))
+                await ChangeForAsync(persons.FirstOrDefault());
+            if (standIn is null || Writable is not { } former || !(isOwn || StandIn.IsFor(standIn, Binding.Cookie.Id, former))) return;
+            if (!await StandIn.MoveAsync(standIn, former, overwrites: isOwn, commits)) Binding = Binding.StandInKept();
+        }
+        catch (Exception refused) when (refused is SessionsStoppedException or SessionEndedException or SessionLimitException)
+        {
+            // The cookies stay, so the next request tries again.
+            if (standIn is not null) Binding = Binding.StandInKept();
+        }
+    }
+
+    /// <summary>Called before somebody signs in; without a person if that is not known.</summary>
+    /// <exception cref="SessionsStoppedException">This node can no longer change the id, and the id must not stay.</exception>
+    public async ValueTask SignInAsync(SignedInPerson? person, bool isFromOtherSite)
+    {
+        (request.Person, Binding) = (person, Binding.SigningIn(isFromOtherSite));
+        request.WriteValues();
+        await FollowAsync(person);
+        var isOwner = person?.Owns(request.Current) ?? true;
+        if (Binding.ChangesIdAtSignIn(isOwner)) await ChangeForAsync(person);
+        // The session has begun or got its id in this request.
+        else if (!isOwner && Writable is { IsNew: false } session) SignedInPerson.Note(session, person);
+    }
+
+    /// <summary>For <see cref="IReplicatedSessionFeature.InvalidateAsync"/>.</summary>
+    public async ValueTask<CommitReceipt> InvalidateAsync(CancellationToken cancellationToken)
+    {
+        if (request.IsReadOnly) throw ReadOnlySession.Refusal("it was not invalidated");
+        var (session, level) = (request.Current, request.LevelOf(request.CommitLevel));
+        var unfound = await EndUnfoundAsync(level, cancellationToken);
+        var receipt = unfound ?? RequestCommits.Nothing(request.CommitLevel);
+        try
+        {
+            if (session is { IsNew: false }) receipt = commits.Judge(session.Id, await session.InvalidateAsync(level, cancellationToken));
+            // Whoever has planted an id must not be able to end the session that has followed it.
+            else if (request.Former is FormerSession.Moved) receipt = commits.Unreached(request.Former, receipt);
+            if (session is { IsNew: false } || request.Former is FormerSession.Moved or FormerSession.Unanswered) Binding = Binding.Ended();
+        }
+        catch (SessionEndedException ended) when (ended.Reason is not SessionEndReason.Moved)
+        {
+            request.Lose(ended);
+        }
+
+        request.UseInstead(null);
+        return receipt;
+    }
+
+    // A session in the cookie ".next" may have been planted. So only what this request or this user has written comes along.
+    private async ValueTask FollowAsync(SignedInPerson? person)
+    {
+        if (await FindOwnAsync(Binding.IdToFollow, person) is not { } own) return;
+        if (Writable?.Id == own.Id) own = Writable!;
+        else if (Writable is { } present && (present.IsNew || person!.Owns(present))) StandIn.Copy(present, own, present.IsNew, commits);
+        GoOnWith(own);
+    }
+
+    // Ending needs no finding. An end that this node has already is sent again, because the request may be repeated after a 503.
+    private async ValueTask<CommitReceipt?> EndUnfoundAsync(CommitLevel? level, CancellationToken cancellationToken)
+    {
+        CommitReceipt? receipt = null;
+        foreach (var cookie in new[] { Binding.Cookie, Binding.Next }.DistinctBy(cookie => cookie.Id))
+        {
+            var isUnfound = cookie.State is CookieState.Unanswered || cookie.Former is FormerSession.Invalidated;
+            if (!isUnfound || cookie.Id is not { } id) continue;
+            var end = await sessions.Manager.InvalidateAsync(id, level, cancellationToken);
+            end = end is { IsSatisfied: false, Token: null } ? commits.Unreached(cookie.Former, end) : commits.Judge(id, end);
+            if (receipt is not { IsSatisfied: false }) receipt = end;
+        }
+
+        return receipt;
+    }
+
+    private async ValueTask ChangeForAsync(SignedInPerson? person)
+    {
+        if (Writable is not { } session) return;
+        var hadChanges = session.HasChanges;
+        try
+        {
+            await ChangeAsync(session, person, CancellationToken.None);
+        }
+        catch (SessionLimitException over)
+        {
+            // The id must change even if the session's changes are refused. They are dropped by now, so the second attempt has none.
+            commits.GiveUpAll(session, over);
+            await ChangeAsync(session, person: null, CancellationToken.None);
+        }
+        catch (SessionEndedException ended)
+        {
+            // Another request has ended the session, so nobody can share it.
+            if (hadChanges) commits.Drop(session, ended.Reason);
+            if (await FindOwnAsync(session.Id, person) is { } moved) GoOnWith(moved);
+        }
+    }
+
+    private async ValueTask<CommitReceipt> ChangeAsync(IReplicatedSession session, SignedInPerson? person, CancellationToken cancellation)
+    {
+        var former = session.Id;
+        try
+        {
+            if (session.IsEnded && await FindAsync(former) is { EndReason: SessionEndReason.Moved } moved)
+                return await GoOnAfterMoveAsync(session, moved, person, cancellation);
+            SignedInPerson.Note(session, person);
+            if (Binding.Next.State is CookieState.Unanswered) StandIn.Expect(session);
+            var receipt = await (person is null ? session.RotateIdAsync(cancellation) : session.RotateIdForAsync(person.Hash));
+            commits.Judge(session.Id, receipt);
+            // If another node has chosen another id at the same moment, the session may be somebody else's.
+            if (await FindAsync(former) is { EndedFor: not null } change && change.NewId != session.Id)
+                GoOnWith(await FindOwnAsync(session.Id, person) ?? throw new SessionEndedException(SessionEndReason.Moved));
+            Binding = Binding.IdChanged(receipt.IsSatisfied);
+            if (!receipt.IsSatisfied) sessions.Log.IdChangeMissed(session.Id.ToString());
+            return receipt;
+        }
+        catch (SessionEndedException ended)
+        {
+            request.Lose(ended);
+            throw;
+        }
+    }
+
+    // Another request has changed the id since this one found the session. Mostly this is the second click on a login.
+    private async ValueTask<CommitReceipt> GoOnAfterMoveAsync(
+        IReplicatedSession session, SessionLookup moved, SignedInPerson? person, CancellationToken cancellationToken)
+    {
+        var level = request.LevelOf(request.CommitLevel);
+        Binding = Binding.Lost();
+        if (await FindOwnAsync(moved.NewId, person) is { } own)
+        {
+            // The changes follow the session to its new id.
+            var receipt = commits.Judge(own.Id, await session.CommitAsync(level, cancellationToken));
+            GoOnWith(await FindOwnAsync(own.Id, person) ?? own);
+            return receipt;
+        }
+
+        // Somebody else may have signed in, so this request goes on with a copy.
+        if (moved.EndedFor >= sessions.Options.CookieGrace) throw new SessionEndedException(SessionEndReason.Moved);
+        var copy = sessions.Manager.Create();
+        StandIn.Copy(session, copy, overwrites: true, commits);
+        if (copy.IdleTimeout != session.IdleTimeout) copy.IdleTimeout = session.IdleTimeout;
+        if (copy.AbsoluteTimeout != session.AbsoluteTimeout) copy.AbsoluteTimeout = session.AbsoluteTimeout;
+        SignedInPerson.Note(copy, person);
+        request.UseInstead(copy);
+        return commits.Judge(copy.Id, await copy.CommitAsync(level, cancellationToken));
+    }
+
+    // Follows the changes of an id to its living session, and returns that only if the user has signed in to it.
+    private async ValueTask<IReplicatedSession?> FindOwnAsync(SessionId? id, SignedInPerson? person)
+    {
+        for (var changes = 0; person is not null && id is { } present && changes <= MaxChangesFollowed; changes++)
+        {
+            var lookup = await FindAsync(present);
+            if (person.Owns(lookup.Session)) return lookup.Session;
+            id = lookup.NewId;
+        }
+
+        return null;
+    }
+
+    private void GoOnWith(IReplicatedSession session)
+    {
+        session.Touch();
+        request.UseInstead(session);
+        Binding = Binding.Followed();
+    }
+
+    // Not cancelled, because a change of id that has begun must come to a result.
+    private ValueTask<SessionLookup> FindAsync(SessionId id) => sessions.Manager.FindAsync(id);
+}

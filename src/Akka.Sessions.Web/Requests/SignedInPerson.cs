@@ -1,0 +1,99 @@
+using System.Globalization;
+using System.Security.Claims;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Akka.Sessions.Web.Requests;
+
+/// <summary>
+/// The person who signed in when a session got its present id, as a one-way hash in the session. If somebody comes with the former id and
+/// signs in as the same person, with the same scheme, the session is proven to be theirs.
+/// </summary>
+internal sealed class SignedInPerson
+{
+    public const string ScopeName = "authentication";
+
+    private const string Name = "person";
+
+    // Each sign-in has an attribute of its own, too. So it shows if two users have signed in to one session on different nodes at once.
+    private const string OwnPrefix = "person-";
+
+    private SignedInPerson(byte[] hash, ClaimsPrincipal principal) => (Hash, Principal) = (hash, principal);
+
+    public byte[] Hash { get; }
+
+    public ClaimsPrincipal Principal { get; }
+
+    /// <summary>Returns null if there are no claims.</summary>
+    public static SignedInPerson? Of(string? scheme, ClaimsPrincipal? principal)
+    {
+        if (principal is null || !principal.Claims.Any()) return null;
+        var text = new StringBuilder();
+        Add(scheme ?? "");
+        var claims = principal.IdentifyingClaims().Select(claim => (claim.Type, claim.Value, claim.Issuer));
+        foreach (var (type, value, issuer) in claims.Order())
+        {
+            Add(type);
+            Add(value);
+            Add(issuer);
+        }
+
+        return new(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())), principal);
+
+        // With its length, so that two different lists never give the same text.
+        void Add(string part) => text.Append(CultureInfo.InvariantCulture, $"{part.Length}:{part}");
+    }
+
+    /// <summary>Returns who is signed in: by the default scheme first, and then by each cookie scheme.</summary>
+    public static async Task<List<SignedInPerson>> InAsync(HttpContext context)
+    {
+        List<SignedInPerson> persons = [];
+        if (context.RequestServices.GetService<IAuthenticationSchemeProvider>() is not { } schemes) return persons;
+        var usual = await schemes.GetDefaultAuthenticateSchemeAsync();
+        var all = await schemes.GetAllSchemesAsync();
+        foreach (var scheme in all.Where(IsCookie).Prepend(usual).OfType<AuthenticationScheme>().Distinct())
+        {
+            if (Of(scheme.Name, (await context.AuthenticateAsync(scheme.Name)).Principal) is { } person) persons.Add(person);
+        }
+
+        return persons;
+    }
+
+    public static bool IsCookie(AuthenticationScheme scheme) => scheme.HandlerType.IsAssignableTo(typeof(CookieAuthenticationHandler));
+
+    /// <summary>Replaces the hash in the session. The former user's is removed even if no other can be stored.</summary>
+    public static void Note(IReplicatedSession session, SignedInPerson? person)
+    {
+        var scope = session.Scope(ScopeName);
+        foreach (var name in scope.Names.Where(name => name.StartsWith(Name, StringComparison.Ordinal)).ToArray()) scope.Remove(name);
+        if (person is null) return;
+        var own = SHA256.HashData([.. Encoding.ASCII.GetBytes(session.Id.Value), .. person.Hash]);
+        if (TrySet(session, Name, person.Hash)) TrySet(session, OwnPrefix + Convert.ToHexStringLower(own, 0, 12), person.Hash);
+    }
+
+    /// <returns>False if the session is full, or the name is not allowed.</returns>
+    public static bool TrySet(IReplicatedSession session, string name, byte[] value)
+    {
+        try
+        {
+            session.Scope(ScopeName).Set(name, value);
+            return true;
+        }
+        catch (SessionLimitException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Whether this person has signed in to the session, and nobody else has since.</summary>
+    public bool Owns(IReplicatedSession? session)
+    {
+        if (session?.Scope(ScopeName) is not { } scope) return false;
+        return scope.Names.Where(name => name.StartsWith(OwnPrefix, StringComparison.Ordinal)).Append(Name)
+            .All(name => scope.TryGetValue(name, out var hash) && hash.Span.SequenceEqual(Hash));
+    }
+}

@@ -1,0 +1,66 @@
+using System.Text;
+
+namespace Akka.Sessions.Web.Requests;
+
+/// <summary>
+/// A session that began beside one that the request could not see. When a request has both, the stand-in's content moves into the former
+/// session. An attacker can plant the cookie of a stand-in, so only one that began with the same id or with the same user is accepted.
+/// </summary>
+internal static class StandIn
+{
+    private const string For = "stands-in-for";
+    private const string Expected = "expects-stand-in-for";
+
+    public static void Note(IReplicatedSession standIn, SessionId former) => SignedInPerson.TrySet(standIn, For, HashOf(former));
+
+    /// <summary>Called before a session gets another id, while its stand-in may be on a node that doesn't answer.</summary>
+    public static void Expect(IReplicatedSession former)
+    {
+        if (!ScopeOf(former).TryGetValue(Expected, out _)) SignedInPerson.TrySet(former, Expected, HashOf(former.Id));
+    }
+
+    public static bool IsFor(IReplicatedSession standIn, SessionId? id, IReplicatedSession former) =>
+        ScopeOf(standIn).TryGetValue(For, out var hash)
+        && (hash.Span.SequenceEqual(HashOf(id))
+            || (ScopeOf(former).TryGetValue(Expected, out var own) && own.Span.SequenceEqual(hash.Span)));
+
+    /// <summary>Moves the content, and ends the stand-in. Returns false if a later request has to try again.</summary>
+    public static async ValueTask<bool> MoveAsync(
+        IReplicatedSession standIn, IReplicatedSession former, bool overwrites, RequestCommits commits)
+    {
+        Copy(standIn, former, overwrites, commits);
+        ScopeOf(former).Remove(Expected);
+        if (!(await commits.CommitAsync(former, level: null, CancellationToken.None)).IsSatisfied) return false;
+        await standIn.InvalidateAsync(CommitLevel.None);
+        return true;
+    }
+
+    /// <summary>Copies attributes, scopes and the principal. What exceeds a limit is given up.</summary>
+    public static void Copy(IReplicatedSession from, IReplicatedSession to, bool overwrites, RequestCommits commits)
+    {
+        if (from.Principal is { } principal && (overwrites || to.Principal is null)) to.Principal = principal;
+        try
+        {
+            foreach (var name in from.Names.Where(name => overwrites || !to.TryGetValue(name, out _)))
+            {
+                if (from.TryGetValue(name, out var value)) to.Set(name, value.ToArray());
+            }
+
+            foreach (var scope in from.ScopeNames.Where(scope => scope != SignedInPerson.ScopeName))
+            {
+                foreach (var name in from.Scope(scope).Names.Where(name => overwrites || !to.Scope(scope).TryGetValue(name, out _)))
+                {
+                    if (from.Scope(scope).TryGetValue(name, out var value)) to.Scope(scope).Set(name, value.ToArray());
+                }
+            }
+        }
+        catch (SessionLimitException over)
+        {
+            commits.GiveUpAll(from, over);
+        }
+    }
+
+    private static ISessionScope ScopeOf(IReplicatedSession session) => session.Scope(SignedInPerson.ScopeName);
+
+    private static byte[] HashOf(SessionId? id) => Encoding.ASCII.GetBytes($"{id}");
+}

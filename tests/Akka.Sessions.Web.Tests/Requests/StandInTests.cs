@@ -1,0 +1,75 @@
+using Akka.Sessions.Web.Tests.Fakes;
+using Microsoft.AspNetCore.Http;
+
+namespace Akka.Sessions.Web.Tests.Requests;
+
+/// <summary>A visitor writes while nobody says whether their session exists.</summary>
+public sealed class StandInTests
+{
+    private const string Next = $"{AkkaSessionsOptions.DefaultCookieName}.next";
+
+    [Theory]
+    [InlineData(MissedCommitPolicy.Log)]
+    [InlineData(MissedCommitPolicy.ServiceUnavailable)]
+    public async Task The_former_session_gets_the_attributes_that_it_lacks_when_it_is_back(MissedCommitPolicy policy)
+    {
+        await using var app = await WebApp.ServingAsync(ServeAsync, options => options.OnMissedCommit = policy);
+        app.Manager.IsCertain = false;
+        var former = SessionId.New();
+        var browser = app.Visit().WithSession(former);
+        await browser.GetAsync("/?cart=new&note=new");
+
+        app.Manager.Stored[former] = new(app.Manager.Now) { Attributes = { ["cart"] = "old"u8.ToArray() } };
+
+        Assert.Equal("old new", (await browser.GetAsync()).Text);
+        Assert.Equal((former, 1), (Assert.Single(app.Manager.Stored.Keys), browser.Cookies.Count));
+    }
+
+    [Fact]
+    public async Task A_planted_stand_in_gives_nothing_to_the_session_of_somebody_else()
+    {
+        await using var app = await WebApp.ServingAsync(ServeAsync);
+        var ann = app.Visit();
+        await ann.GetAsync("/?cart=ann");
+        app.Manager.IsCertain = false;
+        var mallory = app.Visit().WithSession(SessionId.New());
+        await mallory.GetAsync("/?note=mallory");
+
+        Assert.Equal("ann ", (await ann.With(Next, mallory.Cookies[Next]).GetAsync()).Text);
+    }
+
+    [Fact]
+    public async Task If_both_cookies_are_unanswered_a_write_gets_a_503_and_a_read_is_served()
+    {
+        await using var app = await WebApp.ServingAsync(ServeAsync);
+        app.Manager.IsCertain = false;
+        var browser = app.Visit().WithSession(SessionId.New()).With(Next, SessionId.New().Value);
+
+        var write = await browser.GetAsync("/?cart=new");
+
+        Assert.Equal((503, 0), (write.Status, write.SetCookies.Count));
+        Assert.Equal(200, (await browser.GetAsync()).Status);
+        Assert.Empty(app.Manager.Stored);
+    }
+
+    [Fact]
+    public async Task With_the_policy_503_a_session_that_began_while_nodes_were_apart_gets_no_stand_in_on_the_other_side()
+    {
+        await using var app = await WebApp.ServingAsync(
+            ServeAsync, options => options.OnMissedCommit = MissedCommitPolicy.ServiceUnavailable);
+        (app.Manager.ReachesLevels, app.Manager.IsCertain) = (false, false);
+        var browser = app.Visit();
+        await browser.GetAsync("/?cart=here");
+        app.Manager.Stored.Clear();
+        app.Manager.ReachesLevels = true;
+
+        Assert.Equal(503, (await browser.GetAsync("/?cart=there")).Status);
+        Assert.Empty(app.Manager.Stored);
+    }
+
+    private static Task ServeAsync(HttpContext http)
+    {
+        foreach (var (name, value) in http.Request.Query) http.Session.SetString(name, value!);
+        return http.Response.WriteAsync($"{http.Session.GetString("cart")} {http.Session.GetString("note")}");
+    }
+}
