@@ -1,0 +1,139 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Sessions.Model;
+using Akka.Sessions.Node;
+
+namespace Akka.Sessions.Web.Tests.Explorer;
+
+/// <summary>One handle on a session of the <see cref="ModelCluster"/>: its changes on top of what it has read.</summary>
+internal sealed class ModelSession(ModelCluster cluster, SessionId id) : IReplicatedSession
+{
+    private static readonly SessionLimits Limits = new();
+
+    private SessionState _read = cluster.StateOf(id);
+    private PendingChanges _pending = new(Limits);
+
+    public SessionId Id { get; private set; } = id;
+
+    public bool IsNew => _read.IsEmpty;
+
+    public bool IsEnded => cluster.StateOf(Id).IsEnded;
+
+    public bool HasChanges => _pending.Any;
+
+    public DateTimeOffset Created => _read.Created ?? cluster.Now;
+
+    public DateTimeOffset LastAccessed => _read.LastAccessed ?? cluster.Now;
+
+    public TimeSpan IdleTimeout
+    {
+        get => _pending.Properties.IdleTimeout ?? _read.IdleTimeout?.Value ?? TimeSpan.FromMinutes(20);
+        set => _pending.Change(own => own with { IdleTimeout = value });
+    }
+
+    public TimeSpan AbsoluteTimeout
+    {
+        get => _pending.Properties.AbsoluteTimeout ?? _read.AbsoluteTimeout?.Value ?? Timeout.InfiniteTimeSpan;
+        set => _pending.Change(own => own with { AbsoluteTimeout = value });
+    }
+
+    public string? Principal
+    {
+        get => _pending.Properties.Principal ?? _read.Principal?.Value;
+        set => _pending.Change(own => own with { Principal = value });
+    }
+
+    public IEnumerable<string> Names => AllNames.Where(name => !ReservedNames.IsReserved(name));
+
+    IEnumerable<string> IReplicatedSession.ScopeNames => ReservedNames.ScopesOf(AllNames);
+
+    private IReadOnlyList<string> AllNames => _pending.Names(_read.Attributes);
+
+    public bool TryGetValue(string name, out ReadOnlyMemory<byte> value)
+    {
+        if (!_pending.TryGet(name, out var changed)) return _read.Attributes.TryGetValue(name, out value);
+        value = changed;
+        return changed is not null;
+    }
+
+    public void Set(string name, byte[] value) => _pending.Set(_read.Attributes, "", name, value);
+
+    public void Remove(string name) => _pending.Remove(_read.Attributes, name);
+
+    public void Clear() => throw new NotSupportedException();
+
+    public ISessionScope Scope(string name) => new ModelScope(this, name, $"akka.scope.{name}/");
+
+    public void Touch() => _pending.Accessed = cluster.Now;
+
+    public bool TryDefer() => false;
+
+    public ValueTask<CommitReceipt> CommitAsync(CommitLevel? level = null, CancellationToken cancellationToken = default)
+    {
+        if (!HasChanges) return ValueTask.FromResult(new CommitReceipt(CommitLevel.None, IsSatisfied: true, [], [], Token: null));
+        var (present, changes) = (Follow(), Take());
+        var written = cluster.StateOf(present).Write(changes, cluster.Now, cluster.Node);
+        var receipt = cluster.Commit(level, new SessionPiece(present, written.Delta));
+        _read = cluster.StateOf(Id);
+        return ValueTask.FromResult(receipt);
+    }
+
+    public ValueTask<CommitReceipt> InvalidateAsync(CommitLevel? level = null, CancellationToken cancellationToken = default) =>
+        ((ISessionManager)cluster).InvalidateAsync(Follow(), level, cancellationToken);
+
+    public ValueTask<CommitReceipt> RotateIdAsync(CancellationToken cancellationToken = default) => Move(Follow(), SessionId.New());
+
+    ValueTask<CommitReceipt> IReplicatedSession.RotateIdForAsync(byte[] owner) =>
+        Move(Follow(), new(Base64Url.EncodeToString(SHA256.HashData([.. Encoding.ASCII.GetBytes(Id.Value), .. owner]))));
+
+    private ValueTask<CommitReceipt> Move(SessionId from, SessionId to)
+    {
+        var changed = cluster.StateOf(from).Write(Take(), cluster.Now, cluster.Node).State.MoveTo(to, cluster.Now, cluster.Node);
+        var receipt = cluster.Commit(CommitLevel.All, new(from, changed.Old.Delta), new(to, changed.Moved));
+        (Id, _read) = (to, cluster.StateOf(to));
+        return ValueTask.FromResult(receipt);
+    }
+
+    private SessionChanges Take()
+    {
+        var changes = _pending.ToCommit(IsNew ? Created : null, absoluteTimeout: null);
+        _pending = new(Limits);
+        return changes;
+    }
+
+    // Changes follow a session to its new id.
+    private SessionId Follow()
+    {
+        var present = Id;
+        while (cluster.StateOf(present).End is { } end)
+        {
+            if (end is { IsInvalidated: false, Move: { } move })
+            {
+                present = move.Target;
+                continue;
+            }
+
+            Take();
+            throw new SessionEndedException(end.Reason);
+        }
+
+        return present;
+    }
+
+    private sealed class ModelScope(ModelSession session, string name, string prefix) : ISessionScope
+    {
+        public string Name => name;
+
+        public IEnumerable<string> Names =>
+            session.AllNames.Where(own => own.StartsWith(prefix, StringComparison.Ordinal)).Select(own => own[prefix.Length..]);
+
+        public bool TryGetValue(string name, out ReadOnlyMemory<byte> value) => session.TryGetValue(prefix + name, out value);
+
+        public void Set(string name, byte[] value) => session._pending.Set(session._read.Attributes, prefix, name, value);
+
+        public void Remove(string name) => session.Remove(prefix + name);
+
+        public void Clear() => throw new NotSupportedException();
+    }
+}

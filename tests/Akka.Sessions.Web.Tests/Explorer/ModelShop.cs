@@ -1,0 +1,146 @@
+using System.Security.Claims;
+using Akka.Sessions.Web.Middleware;
+using Akka.Sessions.Web.Requests;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Sessions.Web.Tests.Explorer;
+
+internal enum Act
+{
+    /// <summary>Begins a session with an attribute, a scope, a timeout and a principal.</summary>
+    Fill,
+    Read,
+    Write,
+    SignIn,
+
+    /// <summary>A sign-in that another site has sent, so without cookies. It writes, too.</summary>
+    Callback,
+
+    /// <summary>Signs in again with other claims, as ASP.NET Core Identity does after a change of an account.</summary>
+    Save,
+    SignOut,
+}
+
+/// <summary>One request. It stands still before its endpoint, until the explorer lets it go on.</summary>
+internal sealed class Exchange(string user, Act act, string name, Dictionary<string, string> sent) : HttpResponseFeature
+{
+    private readonly Stack<(Func<object, Task> Callback, object State)> _onStarting = new();
+
+    public string User => user;
+
+    public Act Act => act;
+
+    /// <summary>The name of the attribute that it writes.</summary>
+    public string Name => name;
+
+    public Dictionary<string, string> Sent => sent;
+
+    public TaskCompletionSource Gate { get; } = new();
+
+    public Task Done { get; set; } = Task.CompletedTask;
+
+    /// <summary>What the endpoint has seen at its end; <see langword="null"/> if it has failed.</summary>
+    public Seen? Seen { get; set; }
+
+    public bool IsSuccess => StatusCode == StatusCodes.Status200OK;
+
+    public override void OnStarting(Func<object, Task> callback, object state) => _onStarting.Push((callback, state));
+
+    public async Task StartAsync()
+    {
+        while (_onStarting.TryPop(out var next)) await next.Callback(next.State);
+    }
+
+    public override string ToString() => $"{user}'s {act} {name}";
+}
+
+internal sealed record Seen(string? User, FormerSession Former, SessionId? Id, string[] Keys, bool IsFilled);
+
+/// <summary>The real middleware, cookie authentication and ticket store, on a <see cref="ModelCluster"/> and without a server.</summary>
+internal sealed class ModelShop : IDisposable
+{
+    private static readonly TimeSpan OwnTimeout = TimeSpan.FromHours(3);
+
+    private readonly WebApplication _app;
+    private readonly SessionsMiddleware _middleware;
+
+    public ModelShop(MissedCommitPolicy policy)
+    {
+        Policy = policy;
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.Services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie();
+        builder.Services.AddAkkaSessions(options => options.OnMissedCommit = policy).AddAkkaSessionTickets();
+        builder.Services.AddSingleton<ISessionManager>(Cluster).AddSingleton(Cluster.Clock).AddSingleton<IDataProtectionProvider, Plain>();
+        _app = builder.Build();
+        _middleware = new(ServeAsync, _app.Services.GetRequiredService<WebSessions>());
+    }
+
+    public MissedCommitPolicy Policy { get; }
+
+    public ModelCluster Cluster { get; } = new();
+
+    public async Task RunAsync(Exchange exchange)
+    {
+        using var scope = _app.Services.CreateScope();
+        var http = new DefaultHttpContext { RequestServices = scope.ServiceProvider };
+        http.Features.Set<IHttpResponseFeature>(exchange);
+        http.Request.Method = HttpMethods.Post;
+        http.Request.Headers.Cookie = string.Join("; ", exchange.Sent.Select(cookie => $"{cookie.Key}={cookie.Value}"));
+        if (exchange.Act is Act.Callback) http.Request.Headers["Sec-Fetch-Site"] = "cross-site";
+        _app.Services.GetRequiredService<IHttpContextAccessor>().HttpContext = http;
+        await _middleware.InvokeAsync(http);
+        await exchange.StartAsync();
+    }
+
+    public void Dispose() => ((IDisposable)_app).Dispose();
+
+    private static async Task ServeAsync(HttpContext http)
+    {
+        var exchange = (Exchange)http.Features.GetRequiredFeature<IHttpResponseFeature>();
+        var present = await http.AuthenticateAsync();
+        var (session, user) = (http.GetReplicatedSession(), present.Principal?.Identity?.Name);
+        await exchange.Gate.Task;
+        if (exchange.Act is Act.Fill or Act.Write or Act.Callback) http.Session.Set(exchange.Name, [1]);
+        switch (exchange.Act)
+        {
+            case Act.Fill:
+                session.Scope("portlet").Set(exchange.Name, [1]);
+                (session.IdleTimeout, session.Principal) = (OwnTimeout, "visitor");
+                break;
+            case Act.SignIn or Act.Callback:
+                await http.SignInAsync(PrincipalOf(user = exchange.User, exchange.Name));
+                break;
+            case Act.Save when user is not null:
+                await http.SignInAsync(PrincipalOf(user, exchange.Name), present.Properties);
+                break;
+            case Act.SignOut:
+                await session.InvalidateAsync();
+                await http.SignOutAsync();
+                break;
+        }
+
+        var isFilled = session.Scope("portlet").Keys.Any() && session.IdleTimeout == OwnTimeout && session.Principal is not null;
+        exchange.Seen = new(user, session.Former, session.Id, [.. http.Session.Keys], isFilled);
+    }
+
+    private static ClaimsPrincipal PrincipalOf(string user, string stamp) =>
+        new(new ClaimsIdentity([new(ClaimTypes.Name, user), new("sub", user), new("stamp", stamp)], "test"));
+
+    // Encryption would take most of the time.
+    private sealed class Plain : IDataProtector
+    {
+        public IDataProtector CreateProtector(string purpose) => this;
+
+        public byte[] Protect(byte[] plaintext) => plaintext;
+
+        public byte[] Unprotect(byte[] protectedData) => protectedData;
+    }
+}

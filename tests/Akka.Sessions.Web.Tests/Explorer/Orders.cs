@@ -1,0 +1,61 @@
+namespace Akka.Sessions.Web.Tests.Explorer;
+
+/// <summary>What Ann has when the three requests begin. Mallory has a copy of the cookies that Ann had before any sign-in.</summary>
+internal enum Start
+{
+    Anonymous,
+    SignedIn,
+
+    /// <summary>Ann's session has begun after the network was cut, so only the first node has it.</summary>
+    OnOneNode,
+}
+
+internal enum Delivery
+{
+    AtOnce,
+
+    /// <summary>After the responses to all three requests.</summary>
+    Late,
+    Lost,
+}
+
+internal sealed record Request(string User, Act Act, int Node = 0, Delivery Delivery = Delivery.AtOnce);
+
+/// <param name="Start">What Ann has.</param>
+/// <param name="Network">The network while the requests run. It is whole afterwards.</param>
+/// <param name="Requests">The requests.</param>
+/// <param name="Steps">Each request's index twice: it finds its session and its user; it runs its endpoint and responds.</param>
+internal sealed record Order(Start Start, Network Network, Request[] Requests, int[] Steps)
+{
+    public override string ToString() => $"{Start}, {Network}, steps {string.Concat(Steps)} of "
+        + string.Join(", ", Requests.Select(request => $"{request.User}'s {request.Act} at node {request.Node} ({request.Delivery})"));
+}
+
+/// <summary>Lists every order of three requests with at most one fault: a late or lost response, or a cut between the nodes.</summary>
+internal static class Orders
+{
+    private static readonly int[][] AllSteps = [.. Interleave([])];
+
+    public static IEnumerable<Order> Of(Start start, Request[] requests, MissedCommitPolicy policy)
+    {
+        // In a whole network neither the node nor the policy matters.
+        var whole = start is Start.OnOneNode || policy is not MissedCommitPolicy.Log
+            ? []
+            : WithOneBadDelivery(requests).Prepend(requests).Select(variant => (Network.Whole, variant));
+        // The nodes are alike, unless only one of them has the session.
+        var cut = from network in new[] { Network.Silent, Network.Split }
+                  from nodes in Enumerable.Range(0, start is Start.OnOneNode ? 8 : 4)
+                  select (network, requests.Select((request, at) => request with { Node = (nodes >> at) & 1 }).ToArray());
+        return whole.Concat(cut).SelectMany(_ => AllSteps, (variant, steps) => new Order(start, variant.Item1, variant.Item2, steps));
+    }
+
+    private static IEnumerable<Request[]> WithOneBadDelivery(Request[] requests) =>
+        from bad in Enumerable.Range(0, requests.Length)
+        from delivery in new[] { Delivery.Late, Delivery.Lost }
+        where requests[bad].User == Trial.Ann
+        select requests.Select((request, at) => at == bad ? request with { Delivery = delivery } : request).ToArray();
+
+    private static IEnumerable<int[]> Interleave(int[] steps) => steps.Length == 6
+        ? [steps]
+        : Enumerable.Range(0, 3).Where(next => steps.Count(step => step == next) < 2).SelectMany(next => Interleave([.. steps, next]));
+}
