@@ -22,11 +22,15 @@ internal sealed record BrokenLinks(
     {
         HashSet<MemberId> all = [.. Members, .. Joining];
         var links = Links.Where(link => all.Contains(link.From) && all.Contains(link.To)).ToArray();
-        if (!links.Any(link => Informed.Contains(link.To)) || Members.Count(Informed.Contains) * 2 <= Members.Count) return [];
+        // Who has seen a state spreads slowly around a broken link. So whoever reports a link, and is reached by an informed member, counts too.
+        var connected = links.Select(link => link.From)
+            .Where(reporter => Informed.Any(member => all.Contains(member) && !links.Contains((member, reporter))))
+            .Union(Informed).ToHashSet();
+        if (!links.Any(link => connected.Contains(link.To)) || Members.Count(connected.Contains) * 2 <= Members.Count) return [];
 
         var apart = links.Concat(links.Select(link => (From: link.To, To: link.From))).Distinct().ToLookup(link => link.From, link => link.To);
         // These have crashed, or are on the other side of a cut.
-        var removed = links.Select(link => link.To).Where(member => !Informed.Contains(member)).ToHashSet();
+        var removed = links.Select(link => link.To).Where(member => !connected.Contains(member)).ToHashSet();
         foreach (var group in new[] { Members, Joining })
         {
             var open = group.Where(member => !removed.Contains(member)).ToList();

@@ -7,6 +7,8 @@ public sealed class BrokenLinksTests
 {
     [Theory]
     [InlineData("123", "13 31", "123", "3")]
+    // 3 has not heard yet that 1 has the same state.
+    [InlineData("123", "13 31", "23", "3")]
     // Only one of them has noticed so far.
     [InlineData("123", "31", "123", "3")]
     // The oldest would cost three others.
