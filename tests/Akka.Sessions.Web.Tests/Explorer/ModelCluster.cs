@@ -8,7 +8,9 @@ internal enum Network
     /// <summary>Both nodes have each commit at once.</summary>
     Whole,
 
-    /// <summary>The nodes don't reach each other, and still wait for each other. Commits miss their level.</summary>
+    /// <summary>
+    /// The nodes don't reach each other, so commits miss their level. The second node has noticed that, and changes ids without the first.
+    /// </summary>
     Silent,
 
     /// <summary>Each node has removed the other. Commits reach their level, and an unknown id may be on the other side.</summary>
@@ -55,7 +57,7 @@ internal sealed class ModelCluster : FakeSessionManager, ISessionManager
     {
         foreach (var piece in pieces) Send(piece);
         Now += TimeSpan.FromMilliseconds(1);
-        var isSatisfied = Network is not Network.Silent || level is CommitLevel.None;
+        var isSatisfied = Network is not Network.Silent || level is CommitLevel.None || (level is CommitLevel.All && Node == 1);
         // As with a third node that is always behind.
         return new(level ?? CommitLevel.One, isSatisfied, [], Network is Network.Whole ? [Other] : [], new(Incarnation: 1, ++_number));
     }

@@ -42,7 +42,7 @@ internal static class Orders
         var whole = start is Start.OnOneNode || policy is not MissedCommitPolicy.Log
             ? []
             : WithOneBadDelivery(requests).Prepend(requests).Select(variant => (Network.Whole, variant));
-        // The nodes are alike, unless only one of them has the session.
+        // The last request goes to the first node, unless only that has the session.
         var cut = from network in new[] { Network.Silent, Network.Split }
                   from nodes in Enumerable.Range(0, start is Start.OnOneNode ? 8 : 4)
                   select (network, requests.Select((request, at) => request with { Node = (nodes >> at) & 1 }).ToArray());

@@ -147,11 +147,16 @@ internal sealed class Trial(ModelShop shop, Order order)
             Check(last.Keys.Contains(write.Name), promise, $"{write} got a 200 and is gone");
     }
 
-    // It has no user, and its id is one that a sign-in has changed without knowing of the write.
+    // It has found neither its user nor its session, while a sign-in that didn't know of it has changed the id.
     private bool CouldBeAnybodys(Exchange write) => write.Seen!.Former is FormerSession.Moved
         || (write.Seen.Former is FormerSession.Unanswered && OfAnn.Any(pair => pair.Request.Act is Act.SignIn or Act.Save
-            && pair.Exchange.Sent[SessionCookie] == write.Sent[SessionCookie]
-            && pair.Exchange.Sent.GetValueOrDefault($"{SessionCookie}.next") != write.Seen.Id?.Value));
+            && StepsOf(pair.Exchange).Last > StepsOf(write).First && StepsOf(pair.Exchange).First < StepsOf(write).Last));
+
+    private (int First, int Last) StepsOf(Exchange exchange)
+    {
+        var at = Array.IndexOf(_exchanges, exchange);
+        return (Array.IndexOf(order.Steps, at), Array.LastIndexOf(order.Steps, at));
+    }
 }
 
 internal sealed class BrokenPromiseException(string message) : Exception(message);
