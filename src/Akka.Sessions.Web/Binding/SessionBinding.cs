@@ -49,8 +49,8 @@ internal readonly record struct SessionBinding(CarriedCookie Cookie, CarriedCook
     }
 
     /// <summary>Whoever has planted an id in the browser must not share the session after a sign-in.</summary>
-    /// <param name="isOwner">The same user has signed in to the request's session before.</param>
-    public bool ChangesIdAtSignIn(bool isOwner) => HasCarriedId || (IdState is IdState.Followed && !isOwner);
+    /// <param name="hasOtherOwner">Another user has signed in to the session, and can follow a former id to the present one.</param>
+    public bool ChangesIdAtSignIn(bool hasOtherOwner) => HasCarriedId || (hasOtherOwner && SignIn is SignInState.None);
 
     public SessionBinding Found(CarriedCookie cookie, CarriedCookie next) => this with { Cookie = cookie, Next = next };
 
@@ -87,7 +87,7 @@ internal readonly record struct SessionBinding(CarriedCookie Cookie, CarriedCook
     /// <summary>The application wants another id, and nobody says whether the session of the session cookie exists.</summary>
     public SessionBinding GivenUp() => this with { Cookie = Cookie with { State = CookieState.Ended } };
 
-    /// <summary>What the stand-in has is not yet safe in the former session, so a later request must find the stand-in again.</summary>
+    /// <summary>What the stand-in had is not yet safe in the former session, so a later request must look for it again.</summary>
     public SessionBinding StandInKept() => this with { Next = Next with { State = CookieState.Unanswered } };
 
     /// <summary>Returns the cookies of the response.</summary>
@@ -122,7 +122,7 @@ internal readonly record struct SessionBinding(CarriedCookie Cookie, CarriedCook
     {
         // A node that has not heard of the change finds the session only by its former id. So that stays, if there is room for both.
         (IdState.Unconfirmed, _) => isSignedIn && Next.State is CookieState.Unanswered,
-        (IdState.Changed, _) when hasFailed => false,
+        (IdState.Changed, _) or (_, CookieState.Ended) when hasFailed => false,
         // The response replaces the authentication cookie, and the session belongs to that.
         (not IdState.Kept, CookieState.Superseded) => isSignedIn,
         _ => !KeepsCookie,

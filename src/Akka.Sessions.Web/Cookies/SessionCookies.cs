@@ -69,7 +69,7 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
     /// <summary>A token isn't deleted when every member has its commit, because another response may have replaced it meanwhile.</summary>
     public void SendToken(HttpContext context, SessionId id, SessionToken commit, TokensOfRequest? carried)
     {
-        var (token, underWay) = _sent.Note(id, commit);
+        var (token, underWay, copy) = _sent.Note(id, commit);
         var at = carried?.IndexOf(token.Incarnation) ?? -1;
         if (at < 0 && carried?.Tokens is { Count: TokensOfRequest.MaxTokens } kept)
             Delete(context, TokensOfRequest.NameOf(_name, kept[0].Incarnation));
@@ -77,7 +77,7 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
         attributes.MaxAge = options.TokenLifetime;
         var (name, number) = (TokensOfRequest.NameOf(_name, token.Incarnation), token.Number.ToString(CultureInfo.InvariantCulture));
         Append(context, name, number, attributes);
-        if (underWay?.Number > (at < 0 ? 0 : carried!.Tokens[at].Number)) Append(context, $"{name}-{number}", number, attributes);
+        if (underWay?.Number > (at < 0 ? 0 : carried!.Tokens[at].Number)) Append(context, $"{name}-{copy}", number, attributes);
     }
 
     // Browsers prefer Max-Age to Expires, and find a partitioned cookie only by that attribute.

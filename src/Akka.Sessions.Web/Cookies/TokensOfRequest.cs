@@ -6,7 +6,7 @@ namespace Akka.Sessions.Web.Cookies;
 /// <summary>
 /// The commits that a browser has seen, and that some member may not have. There is one cookie for each origin, named after the session
 /// cookie and the origin's incarnation (8 hexadecimal digits), with the number of the batch. There are at most <see cref="MaxTokens"/>, and
-/// they expire by themselves. If a slower response could overwrite a token, a copy has the number at the end of its name.
+/// they expire by themselves. If a slower response could overwrite a token, a copy has one more digit in its name.
 /// </summary>
 internal sealed class TokensOfRequest(string sessionCookie)
 {
@@ -21,7 +21,7 @@ internal sealed class TokensOfRequest(string sessionCookie)
     /// <summary>The latest valid token of each origin.</summary>
     public IReadOnlyList<SessionToken> Tokens => _tokens;
 
-    /// <summary>The names of cookies to delete: malformed and denied ones, those over the limit, and outdated copies.</summary>
+    /// <summary>The names of cookies to delete: malformed and denied ones, and those over the limit.</summary>
     public IReadOnlyList<string> Garbage => (IReadOnlyList<string>?)_garbage ?? [];
 
     /// <summary>Reads the request's tokens; <see langword="null"/> if it has none, which is nearly always.</summary>
@@ -34,7 +34,6 @@ internal sealed class TokensOfRequest(string sessionCookie)
             if (IncarnationOf(name, sessionCookie) is { } incarnation) (found ??= new(sessionCookie)).Add(name, incarnation, value);
         }
 
-        found?.DropOutdatedCopies();
         return found;
     }
 
@@ -44,7 +43,11 @@ internal sealed class TokensOfRequest(string sessionCookie)
     public void Deny(IReadOnlyList<SessionToken> denied)
     {
         if (denied.Count == 0) return;
-        foreach (var token in denied.ToArray().Where(_tokens.Remove)) (_garbage ??= []).Add(NameOf(sessionCookie, token.Incarnation));
+        foreach (var token in denied.ToArray().Where(_tokens.Remove))
+        {
+            (_garbage ??= []).Add(NameOf(sessionCookie, token.Incarnation));
+            _garbage.AddRange(_copies?.Where(copy => copy.Token == token).Select(copy => copy.Name) ?? []);
+        }
     }
 
     public int IndexOf(int incarnation)
@@ -63,13 +66,6 @@ internal sealed class TokensOfRequest(string sessionCookie)
         else if (at < 0) _tokens.Add(token);
         else if (number > _tokens[at].Number) _tokens[at] = token;
         if (isNumber && name.Length > sessionCookie.Length + 1 + HexDigits) (_copies ??= []).Add((name, token));
-    }
-
-    private void DropOutdatedCopies()
-    {
-        if (_copies is not { Count: > 1 }) return;
-        var origins = _copies.OrderByDescending(copy => copy.Token.Number).GroupBy(copy => copy.Token.Incarnation, copy => copy.Name);
-        (_garbage ??= []).AddRange(origins.SelectMany(names => names.Skip(1)));
     }
 
     private static int? IncarnationOf(string name, string sessionCookie)

@@ -114,7 +114,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
         {
             await next(context);
         }
-        catch (MissedCommitException) when (MayRefuse)
+        catch (Exception missed) when (MayRefuse && missed is MissedCommitException or SessionUnansweredException)
         {
             Refuse();
             return;

@@ -25,7 +25,7 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
         request.ThrowIfStarted("The session id cannot be changed: the response has started, so the new cookie can no longer be sent.");
         // The next request may find the session after all, under an id that somebody else may know.
         var isUnanswered = Binding.Cookie.State is CookieState.Unanswered;
-        if (isUnanswered && (!request.IsNew || request.OnMissedCommit is MissedCommitPolicy.Log)) Binding = Binding.GivenUp();
+        if (isUnanswered) Binding = Binding.GivenUp();
         if (request.Current is { IsNew: false } session)
         {
             request.Values.WriteChanged();
@@ -41,17 +41,21 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
     public async ValueTask ArriveAsync(List<SignedInPerson> persons)
     {
         var standIn = Binding.HasBoth ? request.Next : null;
-        // What a sign-in has written replaces what a former user has left.
         var isOwn = Binding.HasMark && persons.Exists(person => person.Owns(standIn));
         try
         {
             foreach (var person in persons) await FollowAsync(person);
-            if (Binding.ChangesIdAtArrival(persons.Count == 0 ? null : persons.Exists(person => person.Owns(request.Current))))
+            // A sign-in that has failed leaves no mark, but may have written who the user is.
+            if (Binding.ChangesIdAtArrival(persons.Count == 0 ? null : persons.Exists(person => person.Owns(request.Current)))
+                || (SignedInPerson.IsIn(standIn) && StandIn.IsFor(standIn!, Binding.Cookie.Id, request.Current!)))
+            {
                 await ChangeForAsync(persons.FirstOrDefault());
-            if (standIn is null || Writable is not { } former || !(isOwn || StandIn.IsFor(standIn, Binding.Cookie.Id, former))) return;
-            if (!await StandIn.MoveAsync(standIn, former, overwrites: isOwn, commits)) Binding = Binding.StandInKept();
+            }
+
+            await TakeStandInAsync(isOwn);
         }
-        catch (Exception refused) when (refused is SessionsStoppedException or SessionEndedException or SessionLimitException)
+        catch (Exception refused)
+            when (refused is SessionsStoppedException or SessionEndedException or SessionLimitException or SessionUnansweredException)
         {
             // The cookies stay, so the next request tries again.
             if (standIn is not null) Binding = Binding.StandInKept();
@@ -62,13 +66,22 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
     /// <exception cref="SessionsStoppedException">This node can no longer change the id, and the id must not stay.</exception>
     public async ValueTask SignInAsync(SignedInPerson? person, bool isFromOtherSite)
     {
-        (request.Person, Binding) = (person, Binding.SigningIn(isFromOtherSite));
         request.WriteValues();
         await FollowAsync(person);
-        var isOwner = person?.Owns(request.Current) ?? true;
-        if (Binding.ChangesIdAtSignIn(isOwner)) await ChangeForAsync(person);
+        var isOwner = person?.Owns(request.Current) is true;
+        var changesId = Binding.ChangesIdAtSignIn(hasOtherOwner: !isOwner && SignedInPerson.IsIn(request.Current));
+        (request.Person, Binding) = (person, Binding.SigningIn(isFromOtherSite));
+        if (changesId) await ChangeForAsync(person);
         // The session has begun or got its id in this request.
         else if (!isOwner && Writable is { IsNew: false } session) SignedInPerson.Note(session, person);
+        // The request may not have reached the middleware.
+        await TakeStandInAsync(isOwn: false);
+    }
+
+    /// <summary>Called when a scheme without a cookie signs out, so that the user's next sign-in there counts as one.</summary>
+    public void SignOut()
+    {
+        if (Writable is { } session) SignedInPerson.Note(session, person: null);
     }
 
     /// <summary>For <see cref="IReplicatedSessionFeature.InvalidateAsync"/>.</summary>
@@ -92,6 +105,14 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
 
         request.UseInstead(null);
         return receipt;
+    }
+
+    // What the user's own sign-in has written replaces what a former user has left.
+    private async ValueTask TakeStandInAsync(bool isOwn)
+    {
+        if (!Binding.HasBoth || request.Next is not { IsEnded: false } standIn || Writable is not { } former) return;
+        if (!isOwn && !StandIn.IsFor(standIn, Binding.Cookie.Id, former)) return;
+        if (!await StandIn.MoveAsync(standIn, former, overwrites: isOwn, commits)) Binding = Binding.StandInKept();
     }
 
     // A session in the cookie ".next" may have been planted. So only what this request or this user has written comes along.
@@ -149,6 +170,8 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
             if (session.IsEnded && await FindAsync(former) is { EndReason: SessionEndReason.Moved } moved)
                 return await GoOnAfterMoveAsync(session, moved, person, cancellation);
             SignedInPerson.Note(session, person);
+            // Nothing would show that somebody has signed in to this stand-in, so it must not join a session whose id may be planted.
+            if (person is null) StandIn.Detach(session);
             if (Binding.Next.State is CookieState.Unanswered) StandIn.Expect(session);
             var receipt = await (person is null ? session.RotateIdAsync(cancellation) : session.RotateIdForAsync(person.Hash));
             commits.Judge(session.Id, receipt);

@@ -42,6 +42,10 @@ internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy po
             _hasThrownOfStop = true;
             throw;
         }
+        catch (SessionUnansweredException unanswered) when (policy is not MissedCommitPolicy.Log)
+        {
+            return Miss(unanswered);
+        }
         catch (SessionLimitException over)
         {
             GiveUpAll(session, over);

@@ -120,6 +120,8 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
 
     public IdChange IdChange => new(this, _commits, _sessions);
 
+    public void Miss(Exception reason) => _commits.Miss(reason);
+
     public ISession Scope(string name) => Values.Scope(name);
 
     /// <summary>Reads the endpoint's attributes, if a sign-in has used the session before the request reached the middleware.</summary>
@@ -286,7 +288,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
             return false;
         }
 
-        if (!session.HasChanges || !Binding.KeepsCookie) return true;
+        if (!session.HasChanges || !Binding.KeepsCookie || (Binding.SignIn is not SignInState.None && Person is null)) return true;
         if (Binding.Cookie is { State: CookieState.Unanswered, Id: { } former }) StandIn.Note(session, former);
         if (Person is not null) SignedInPerson.Note(session, Person);
         return true;

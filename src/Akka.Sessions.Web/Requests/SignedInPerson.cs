@@ -89,11 +89,15 @@ internal sealed class SignedInPerson
         }
     }
 
-    /// <summary>Whether this person has signed in to the session, and nobody else has since.</summary>
+    public static bool IsIn(IReplicatedSession? session) => session?.Scope(ScopeName).TryGetValue(Name, out _) is true;
+
+    /// <summary>Whether this person has signed in to the session, and nobody else has at the same time or since.</summary>
     public bool Owns(IReplicatedSession? session)
     {
-        if (session?.Scope(ScopeName) is not { } scope) return false;
-        return scope.Names.Where(name => name.StartsWith(OwnPrefix, StringComparison.Ordinal)).Append(Name)
-            .All(name => scope.TryGetValue(name, out var hash) && hash.Span.SequenceEqual(Hash));
+        if (session?.Scope(ScopeName) is not { } scope || !IsOwn(Name)) return false;
+        // An earlier release leaves the attributes of former sign-ins, and writes none of its own.
+        return scope.Names.Where(name => name.StartsWith(OwnPrefix, StringComparison.Ordinal)).Select(IsOwn).Distinct().Count() < 2;
+
+        bool IsOwn(string name) => scope.TryGetValue(name, out var hash) && hash.Span.SequenceEqual(Hash);
     }
 }

@@ -13,6 +13,8 @@ internal static class StandIn
 
     public static void Note(IReplicatedSession standIn, SessionId former) => SignedInPerson.TrySet(standIn, For, HashOf(former));
 
+    public static void Detach(IReplicatedSession standIn) => ScopeOf(standIn).Remove(For);
+
     /// <summary>Called before a session gets another id, while its stand-in may be on a node that doesn't answer.</summary>
     public static void Expect(IReplicatedSession former)
     {
@@ -24,15 +26,16 @@ internal static class StandIn
         && (hash.Span.SequenceEqual(HashOf(id))
             || (ScopeOf(former).TryGetValue(Expected, out var own) && own.Span.SequenceEqual(hash.Span)));
 
-    /// <summary>Moves the content, and ends the stand-in. Returns false if a later request has to try again.</summary>
+    /// <summary>Moves the content, and ends the stand-in. Returns false if the commit has missed its level.</summary>
     public static async ValueTask<bool> MoveAsync(
         IReplicatedSession standIn, IReplicatedSession former, bool overwrites, RequestCommits commits)
     {
         Copy(standIn, former, overwrites, commits);
         ScopeOf(former).Remove(Expected);
-        if (!(await commits.CommitAsync(former, level: null, CancellationToken.None)).IsSatisfied) return false;
+        var receipt = await commits.CommitAsync(former, level: null, CancellationToken.None);
+        // A node that gets the end has got the content before. If none does, the stand-in lives on there.
         await standIn.InvalidateAsync(CommitLevel.None);
-        return true;
+        return receipt.IsSatisfied;
     }
 
     /// <summary>Copies attributes, scopes and the principal. What exceeds a limit is given up.</summary>

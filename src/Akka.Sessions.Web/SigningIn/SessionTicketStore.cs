@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Options;
 
 namespace Akka.Sessions.Web.SigningIn;
@@ -105,18 +106,17 @@ internal sealed class SessionTicketStore(
         var session = tickets.Cause is TicketCause.SignOut ? await Stored.FindAsync(noted.Key, cancellationToken) : null;
         (noted.End, noted.Key) = (await Stored.EndAsync(noted.Key, cancellationToken), null);
         // The response with a follower's cookie may reach the browser after this one.
-        foreach (var follower in session is null ? [] : TicketContent.FollowersOf(session))
-            await Stored.EndAsync(follower, cancellationToken);
+        foreach (var follower in TicketContent.FollowersOf(session)) await Stored.EndAsync(follower, cancellationToken);
     }
 
     /// <summary>Called after a sign-out, because cookie authentication removes only a ticket that it has found.</summary>
-    /// <exception cref="MissedCommitException">The end has missed its level, and the policy is not to log that.</exception>
     public async Task ConfirmSignOutAsync(HttpContext context, string? scheme)
     {
         if (TicketsOfRequest.Of(context).CarriedFor(scheme) is not { } noted) return;
         if (noted.Key is not null) (noted.End, noted.Key) = (await Stored.EndAsync(noted.Key, CancellationToken.None), null);
-        if (noted.End is { IsSatisfied: false } end && sessions.Options.OnMissedCommit is not MissedCommitPolicy.Log)
-            throw new MissedCommitException($"The sign-out did not reach commit level {end.Level}.", end, null);
+        if (noted.End is not { IsSatisfied: false } end || sessions.Options.OnMissedCommit is MissedCommitPolicy.Log) return;
+        // Only the middleware can refuse the response. Elsewhere the miss is just logged.
+        (context.Features.Get<ISessionFeature>() as RequestSession)?.Miss(new TimeoutException($"The sign-out missed level {end.Level}."));
     }
 
     private static FormerTicket StateOf(IReplicatedSession? session) =>
@@ -142,8 +142,14 @@ internal sealed class SessionTicketStore(
     {
         if (await Stored.FindAsync(key, cancellationToken) is not { } session) return null;
         // The browser has this ticket now, so only somebody else would still bring the former one. A node that has stopped leaves that to others.
-        if (TicketContent.TakeFormer(session) is { } former && await Stored.TryCommitAsync(session, cancellationToken))
-            await Stored.GiveUpAsync(former, isAtOnce: true);
+        if (TicketContent.TakeFormer(session) is { } former)
+        {
+            // After a double click the former ticket has two followers. A sign-out with this one must end the other.
+            foreach (var follower in TicketContent.FollowersOf(await Stored.FindAsync(former, cancellationToken)).Where(own => own != key))
+                TicketContent.NoteFollower(session, follower);
+            if (await Stored.TryCommitAsync(session, cancellationToken)) await Stored.GiveUpAsync(former, isAtOnce: true);
+        }
+
         var ticket = TicketContent.Read(session, out var identity);
         noted.Identity = identity;
         // A ticket without an end stays alive by being used.

@@ -57,8 +57,10 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
     public async Task SignOutAsync(HttpContext context, string? scheme, AuthenticationProperties? properties)
     {
         await WithCauseAsync(context, TicketCause.SignOut, () => inner.SignOutAsync(context, scheme, properties));
-        if (context.RequestServices?.GetService<SessionTicketStore>() is { } store)
-            await store.ConfirmSignOutAsync(context, scheme ?? (await SchemesOf(context).GetDefaultSignOutSchemeAsync())?.Name);
+        if (context.RequestServices?.GetService<IAuthenticationSchemeProvider>() is not { } schemes) return;
+        if (await (scheme is null ? schemes.GetDefaultSignOutSchemeAsync() : schemes.GetSchemeAsync(scheme)) is not { } used) return;
+        if (!SignedInPerson.IsCookie(used)) (context.Features.Get<ISessionFeature>() as RequestSession)?.IdChange.SignOut();
+        else if (context.RequestServices.GetService<SessionTicketStore>() is { } store) await store.ConfirmSignOutAsync(context, used.Name);
     }
 
     private static async Task WithCauseAsync(HttpContext context, TicketCause cause, Func<Task> call)

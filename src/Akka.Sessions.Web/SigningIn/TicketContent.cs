@@ -86,10 +86,10 @@ internal static class TicketContent
     public static void NoteFollower(IReplicatedSession session, string key) =>
         SignedInPerson.TrySet(session, $"{Follower}{TicketKey.Parse(key)?.Id}", Encoding.ASCII.GetBytes(key));
 
-    public static IEnumerable<string> FollowersOf(IReplicatedSession session) =>
-        from name in session.Scope(ScopeName).Names
+    public static IEnumerable<string> FollowersOf(IReplicatedSession? session) =>
+        from name in session?.Scope(ScopeName).Names ?? []
         where name.StartsWith(Follower, StringComparison.Ordinal)
-        select session.Scope(ScopeName).TryGetValue(name, out var key) ? Encoding.ASCII.GetString(key.Span) : "";
+        select session!.Scope(ScopeName).TryGetValue(name, out var key) ? Encoding.ASCII.GetString(key.Span) : "";
 
     public static AuthenticationTicket? Read(IReplicatedSession session) => Read(session, out _);
 

@@ -93,7 +93,8 @@ public sealed class TokenCookieTests
         await browser.GetAsync("/read");
 
         Assert.Equal([new SessionToken(0xaa, 4)], app.Manager.Searches.Last().Tokens);
-        Assert.Equal([OwnToken, $"{OwnToken}-4"], browser.TokenCookies.Order(StringComparer.Ordinal));
+        for (var more = 0; more < 20; more++) browser.Keep(await app.Visit().WithSession(browser.SessionId).GetAsync());
+        Assert.Equal(9, browser.TokenCookies.Count());
     }
 
     [Fact]

@@ -28,4 +28,20 @@ public sealed class EqualValueTests
 
         Assert.Equal(isWrite, token is not null);
     }
+
+    [Fact]
+    public async Task With_three_nodes_the_responses_stay_cacheable()
+    {
+        await using var cluster = await WebCluster.StartAsync(3, http =>
+        {
+            http.Session.SetString("language", "en");
+            http.Response.Headers.CacheControl = "public, max-age=60";
+            return Task.CompletedTask;
+        });
+        var browser = cluster.Visit();
+        await browser.GetAsync();
+
+        for (var file = 0; file < 20; file++)
+            Assert.True((await browser.GetAsync(cluster.At(file % 3, "/"))) is { SetCookies: [], Headers.CacheControl.Public: true });
+    }
 }

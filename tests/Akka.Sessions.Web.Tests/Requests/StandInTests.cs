@@ -67,9 +67,42 @@ public sealed class StandInTests
         Assert.Empty(app.Manager.Stored);
     }
 
-    private static Task ServeAsync(HttpContext http)
+    [Fact]
+    public async Task What_a_refused_login_of_the_application_has_written_never_reaches_a_planted_id()
     {
+        await using var app = await WebApp.ServingAsync(
+            ServeAsync, options => options.OnMissedCommit = MissedCommitPolicy.ServiceUnavailable);
+        app.Manager.IsCertain = false;
+        var planted = SessionId.New();
+        var browser = app.Visit().WithSession(planted);
+
+        Assert.Equal(503, (await browser.GetAsync("/rotate?note=ann")).Status);
+        app.Manager.Stored[planted] = new(app.Manager.Now);
+        await browser.GetAsync();
+
+        Assert.Empty(app.Manager.Stored[planted].Attributes);
+    }
+
+    [Fact]
+    public async Task A_stand_in_is_moved_once_though_that_commit_misses_its_level()
+    {
+        await using var app = await WebApp.ServingAsync(ServeAsync);
+        app.Manager.IsCertain = false;
+        var former = SessionId.New();
+        var browser = app.Visit().WithSession(former);
+        await browser.GetAsync("/?note=new");
+        (app.Manager.Stored[former], app.Manager.ReachesLevels) = (new(app.Manager.Now), false);
+
+        Assert.Equal(" new", (await browser.GetAsync()).Text);
+        app.Manager.Stored[former].Attributes.Clear();
+
+        Assert.Equal(" ", (await browser.GetAsync()).Text);
+    }
+
+    private static async Task ServeAsync(HttpContext http)
+    {
+        if (http.Request.Path == "/rotate") await http.GetReplicatedSession().RotateIdAsync();
         foreach (var (name, value) in http.Request.Query) http.Session.SetString(name, value!);
-        return http.Response.WriteAsync($"{http.Session.GetString("cart")} {http.Session.GetString("note")}");
+        await http.Response.WriteAsync($"{http.Session.GetString("cart")} {http.Session.GetString("note")}");
     }
 }

@@ -18,13 +18,14 @@ public sealed class OtherSchemesTests : IDisposable
     [InlineData("/Other?name=ann", false)]
     [InlineData("/Tokens?name=ann", false)]
     [InlineData("/Cookies?name=mallory", true)]
+    [InlineData("/Tokens?name=ann /leave", true)]
     [InlineData("/read", true)]
     public async Task Issuing_a_token_changes_the_id_unless_its_user_is_signed_in(string before, bool isChanged)
     {
         await using var node = await StartAsync();
         var browser = node.Visit();
         await browser.GetAsync("/cart");
-        await browser.GetAsync(before);
+        foreach (var path in before.Split(' ')) await browser.GetAsync(path);
 
         var answer = await browser.GetAsync("/Tokens?name=ann");
 
@@ -67,6 +68,7 @@ public sealed class OtherSchemesTests : IDisposable
         var (path, name) = (http.Request.Path.Value![1..], http.Request.Query["name"].FirstOrDefault());
         if (path is "callback") http.Session.SetString("user", name!);
         if (name is not null) await http.SignInAsync(path is "callback" ? null : path, Door.Ticket(name).Principal);
+        else if (path is "leave") await http.SignOutAsync("Tokens");
         else if (path is "both") await http.Response.WriteAsync($"{http.Session.GetString("cart")} {http.Session.GetString("user")}");
         else await Door.ServeAsync(http);
     }

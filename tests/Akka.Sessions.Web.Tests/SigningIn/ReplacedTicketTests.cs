@@ -110,6 +110,21 @@ public sealed class ReplacedTicketTests : IDisposable
         Assert.Equal(Door.Nobody, (await browser.GetAsync("/who")).Text);
     }
 
+    [Fact]
+    public async Task Whoever_signs_out_after_a_double_click_is_not_signed_in_by_the_slower_response()
+    {
+        await using var cluster = await StartAsync(1);
+        var browser = cluster.Visit();
+        await browser.GetAsync("/login");
+        var slower = await browser.LoseAsync("/save");
+        await browser.GetAsync("/save");
+
+        await browser.GetAsync("/out");
+        browser.Keep(slower);
+
+        Assert.Equal(Door.Nobody, (await browser.GetAsync("/who")).Text);
+    }
+
     private Task<WebCluster> StartAsync(int nodes) => WebCluster.StartAsync(
         nodes, ServeAsync, services: services => Door.AddTo(services, _keys.Folder, tickets => tickets.CommitLevel = CommitLevel.All));
 

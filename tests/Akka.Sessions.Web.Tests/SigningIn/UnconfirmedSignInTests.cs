@@ -100,6 +100,38 @@ public sealed class UnconfirmedSignInTests
         Assert.DoesNotContain($"{AkkaSessionsOptions.DefaultCookieName}.next", browser.Cookies.Keys);
     }
 
+    [Fact]
+    public async Task A_stand_in_to_which_somebody_has_signed_in_never_joins_a_planted_id_even_without_the_mark()
+    {
+        await using var app = await StartAsync();
+        app.Manager.IsCertain = false;
+        var planted = SessionId.New();
+        var browser = app.Visit().WithSession(planted);
+        await browser.GetAsync("/in-and-write");
+        browser.Cookies.Remove($"{AkkaSessionsOptions.DefaultCookieName}.signed-in");
+        app.Manager.Stored[planted] = new(app.Manager.Now);
+
+        await browser.GetAsync();
+
+        Assert.Equal(SessionEndReason.Moved, app.Manager.Ended[planted]);
+    }
+
+    [Fact]
+    public async Task A_sign_in_in_front_of_the_sessions_takes_the_stand_in_along()
+    {
+        await using var app = await StartAsync();
+        app.Manager.IsCertain = false;
+        var former = SessionId.New();
+        var browser = app.Visit().WithSession(former);
+        await browser.GetAsync("/write");
+        app.Manager.Stored[former] = new(app.Manager.Now);
+
+        await browser.GetAsync("/front/in");
+
+        Assert.Contains("cart", app.Manager.Stored[browser.SessionId].Attributes.Keys);
+        Assert.NotEqual(former, browser.SessionId);
+    }
+
     // Somebody has signed in with a request that did not bring the session cookie.
     [Fact]
     public async Task An_id_that_is_still_to_be_changed_is_changed_when_its_session_is_found_at_last()

@@ -1,3 +1,4 @@
+using Akka.Sessions.Web.Tests.Fakes;
 using Akka.Sessions.Web.Tests.Nodes;
 
 namespace Akka.Sessions.Web.Tests.SigningIn;
@@ -28,6 +29,22 @@ public sealed class UnseenSessionTests
         Assert.DoesNotContain(Mark, ann.Cookies.Keys);
         Assert.Empty((await ann.GetAsync("/read")).SetCookies);
         Assert.Equal("ann", (await ann.GetAsync("/who")).Text);
+    }
+
+    // The mark makes the request change the id for Mallory, who could follow that change.
+    [Fact]
+    public async Task With_a_planted_mark_and_ticket_a_sign_in_changes_the_id_once_more()
+    {
+        await using var door = await OpenDoor.StartAsync();
+        var mallory = door.Visit();
+        await mallory.GetAsync("/cart");
+        await mallory.GetAsync("/in?name=mallory");
+        var ann = door.Visit().WithCookiesOf(mallory).With(Mark, "1");
+
+        await ann.GetAsync("/in?name=ann");
+
+        await Eventually.TrueAsync(() => door.Changes.Count == 3);
+        Assert.Equal("full Found", (await ann.GetAsync("/read")).Text);
     }
 
     [Fact]
