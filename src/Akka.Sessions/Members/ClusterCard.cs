@@ -38,6 +38,12 @@ internal sealed record ClusterCard(MemberId Member, string ContextName) : ISessi
     /// <summary>Shows whether the sender belongs with the receiver; <see langword="null"/> from 4ea4c03 and earlier releases.</summary>
     public ClusterEvidence? Evidence { get; init; }
 
+    /// <summary>
+    /// Earlier releases don't get <see cref="Oldest"/>, because they would move into any cluster that they hear of. It is set while the
+    /// receiver may belong to another cluster.
+    /// </summary>
+    public bool IsGuarded { get; init; }
+
     /// <summary>Its actor system is the application's own, so it can't go to another cluster by itself.</summary>
     public bool IsFixed { get; init; }
 
@@ -60,7 +66,7 @@ internal sealed record ClusterCard(MemberId Member, string ContextName) : ISessi
 /// of one customer gets the address that a container of the other customer had a moment ago.
 /// </summary>
 /// <param name="Entries">The hosts and ports in the node's list, as they are configured.</param>
-/// <param name="Nodes">The addresses of the nodes that its list leads to now.</param>
+/// <param name="Nodes">The addresses of the nodes that its list leads to now. Without a list, those of its members.</param>
 /// <param name="Past">Hashes of its own lives, and of the members that it has been in a cluster with. The latest come first.</param>
 internal sealed record ClusterEvidence(IReadOnlyList<string> Entries, IReadOnlyList<string> Nodes, IReadOnlyList<ulong> Past)
 {
@@ -79,13 +85,20 @@ internal sealed record ClusterEvidence(IReadOnlyList<string> Entries, IReadOnlyL
     public bool BelongsWith(string address, ClusterEvidence other, string otherAddress)
     {
         if (Past.Any(other.Past.Contains)) return true;
+        // A node without a list, as with Akka.Management, names its members instead. The other node's list has to lead to most of them.
+        if (Entries.Count == 0 || other.Entries.Count == 0)
+            return Entries.Count > 0 ? LeadsToMostOf(other.Nodes) : other.Entries.Count > 0 && other.LeadsToMostOf(Nodes);
         // The same name may lead to other nodes in each network. But two lists that differ share an entry only because somebody meant that.
         var shared = Entries.Intersect(other.Entries, StringComparer.Ordinal).Count();
         var isOneText = shared == Entries.Count && shared == other.Entries.Count;
         if (shared > 0 && !(isOneText && IsBehindName && other.IsBehindName)) return true;
         if (!Nodes.Contains(otherAddress, StringComparer.Ordinal) || !other.Nodes.Contains(address, StringComparer.Ordinal)) return false;
-        // Two containers may have swapped their addresses.
-        return !(IsBehindName && other.IsBehindName)
-            || Nodes.Intersect(other.Nodes, StringComparer.Ordinal).Count() * 2 > Math.Min(Nodes.Count, other.Nodes.Count);
+        if (!(IsBehindName && other.IsBehindName)) return true;
+        // The two nodes may have swapped their addresses, so the rest of the lists decides.
+        string[] both = [address, otherAddress];
+        string[] rest = [.. Nodes.Except(both, StringComparer.Ordinal)], otherRest = [.. other.Nodes.Except(both, StringComparer.Ordinal)];
+        return rest.Length + otherRest.Length == 0 || LeadsToMostOf(otherRest) || other.LeadsToMostOf(rest);
     }
+
+    private bool LeadsToMostOf(IReadOnlyList<string> nodes) => Nodes.Intersect(nodes, StringComparer.Ordinal).Count() * 2 > nodes.Count;
 }

@@ -26,6 +26,26 @@ public sealed class FoundingTests
     }
 
     [Fact]
+    public async Task A_node_asks_a_seed_node_without_sessions_to_let_it_in_and_stops_when_that_one_is_gone()
+    {
+        await using var cluster = await SessionCluster.StartSomeAsync(started: 0, size: 2);
+        var port = Actor.Address.Parse(cluster.SeedsFrom(0).Split('"')[1]).Port;
+        // It is in no cluster, so it lets nobody in.
+        using var seed = Actor.ActorSystem.Create(
+            "test", $$"""akka { actor.provider = cluster, remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} } }""");
+        using var unhandled = Actor.Inbox.Create(seed);
+        seed.EventStream.Subscribe(unhandled.Receiver, typeof(Event.UnhandledMessage));
+        var node = cluster.Start(1);
+        await Task.Run(() => unhandled.ReceiveWhere(
+            message => message is Event.UnhandledMessage lost && lost.Message.GetType().Name == "Join", TimeSpan.FromMinutes(2)));
+
+        await seed.Terminate();
+
+        await cluster.AllReadyAsync();
+        Assert.Contains("is not running", Assert.Single(node.Manager.Status.Missing), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_seed_node_founds_a_cluster_when_those_before_it_are_not_running()
     {
         await using var cluster = await SessionCluster.StartAsync(2);

@@ -94,7 +94,7 @@ internal sealed class PlayedLife(PlayedWorld world, PlayedNode node, MemberId id
                 if (!IsAlive) return;
                 _probing.Remove(address);
                 Lifecycle.Nodes.OnProbe(address, finding, finding is Finding.Slow ? address : null, begun);
-                if (finding is Finding.Slow) SendCard(address, Lifecycle.CardOf(Here) with { IsQuestion = true });
+                if (finding is Finding.Slow) SendCard(address, Lifecycle.QuestionFor(address, Here, world.Now));
             });
         });
     }

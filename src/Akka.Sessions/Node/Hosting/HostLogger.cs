@@ -15,6 +15,9 @@ namespace Akka.Sessions.Hosting;
 internal sealed class HostLogger : ReceiveActor
 #pragma warning restore CA1001
 {
+    /// <summary>The name of the actor system that a node joins to stop joining. Akka.NET's warning about it is left out.</summary>
+    public const string NoCluster = "none-because-the-sessions-stop-joining";
+
     private const string Category = "Akka";
     private const string RemoteCategory = "Akka.Remote";
     private const string EndOfConnection = "EndpointDisassociatedException";
@@ -59,7 +62,7 @@ internal sealed class HostLogger : ReceiveActor
         if (!_loggers.TryGetValue(category, out var logger)) _loggers[category] = logger = _factory.CreateLogger(category);
         var (level, text, cause) = (LevelOf(entry.LogLevel()), entry.Message?.ToString() ?? "", entry.Cause);
         if (_hasAutoDowning && text.StartsWith(UntrueOfAutoDowning, StringComparison.Ordinal)) return;
-        if (text.EndsWith(UntrueOfJoining, StringComparison.Ordinal)) return;
+        if (text.EndsWith(UntrueOfJoining, StringComparison.Ordinal) || text.Contains(NoCluster, StringComparison.Ordinal)) return;
         var subject = text;
         if (text.IndexOf(DeadLetter, StringComparison.Ordinal) is >= 0 and var at) (subject, text) = (DeadLetter, text[..at] + DeadLetter);
         if (IsOfTransport(category, cause))

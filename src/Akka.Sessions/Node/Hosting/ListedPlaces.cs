@@ -148,8 +148,6 @@ internal sealed class ListedPlaces
     private NodePlace PlaceOf(NodeAddress self, FoundNodes found, string address)
     {
         var nodes = found.SeenFrom(self);
-        // Akka.NET starts a cluster at once if there is no other seed node. Behind a name there may be some that the network does not know yet.
-        var mayBeFirst = MayChange && nodes.All(node => node == self) && !TypedAddress.IsLoopback(self.Host);
         string[] addresses = [.. nodes.Select(node => $"{_scheme}://{_system}@{node}")];
         // Whoever starts on the same machine answers soon, or not at all.
         var patience = nodes.All(node => TypedAddress.IsLoopback(node.Host)) ? "akka.cluster.seed-node-timeout = 2 s\n" : "";
@@ -158,7 +156,8 @@ internal sealed class ListedPlaces
         {
             NeedsVersion6 = found.NeedsVersion6,
             Address = address,
-            Seeds = IsOverridden ? null : mayBeFirst ? [] : addresses,
+            MayGrow = MayChange && nodes.All(node => node == self) && !TypedAddress.IsLoopback(self.Host),
+            Seeds = IsOverridden ? null : addresses,
             Nodes = IsOverridden ? null : addresses,
         };
     }

@@ -54,7 +54,7 @@ internal sealed class NameLookups(TimeProvider clock)
         lock (_lock)
         {
             var kept = _answers.GetValueOrDefault(name, []).Where(old => found.All(address => address.AddressFamily != old.AddressFamily));
-            _answers[name] = [.. found, .. kept];
+            _answers[name] = found.Length > 0 ? [.. found, .. kept] : [];
         }
     }
 }

@@ -37,6 +37,9 @@ internal sealed record NodePlace(string SystemName, string Hocon, IPEndPoint? Li
     /// <summary>The names of the list can be reached only by IPv6.</summary>
     public bool NeedsVersion6 { get; init; }
 
+    /// <inheritdoc cref="ListedNodes.MayGrow"/>
+    public bool MayGrow { get; init; }
+
     /// <summary>A running node has to move here from the address that it has.</summary>
     public bool IsElsewhere { get; init; }
 

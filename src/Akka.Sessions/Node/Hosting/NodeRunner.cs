@@ -82,7 +82,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         return true;
     }
 
-    /// <summary>Does the same, and completes when <see cref="Node"/> won't change any more.</summary>
+    /// <summary>Stops restarting, and completes when <see cref="Node"/> won't change any more.</summary>
     public async Task StopRestartingAsync()
     {
         BeginStopping();
@@ -191,8 +191,9 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         switch (step)
         {
             case NodeStep.Join(var address): node.AkkaCluster.Join(Address.Parse(address)); break;
-            // Without seed nodes, this ends the attempts. With the application's seed nodes, Akka.NET asks these again.
-            case NodeStep.StopJoining: node.AkkaCluster.JoinSeedNodes(node.ClusterSettings.SeedNodes); break;
+            case NodeStep.StopJoining when node.ClusterSettings.SeedNodes is { IsEmpty: false } seeds: node.AkkaCluster.JoinSeedNodes(seeds); break;
+            // Akka.NET has no call for this. But it drops the present attempt before it refuses an address of another actor system.
+            case NodeStep.StopJoining: node.AkkaCluster.Join(node.AkkaCluster.SelfAddress.WithSystem(HostLogger.NoCluster)); break;
             case NodeStep.Found:
                 if (_life.Nodes.List.Addresses.Count > 1) _log.Founding(node.Self);
                 node.AkkaCluster.Join(node.AkkaCluster.SelfAddress);
@@ -274,7 +275,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     private ListedNodes ListOf(NodePlace? place, Address self) => place switch
     {
         { IsAlone: true } => ListedNodes.Of([self.ToString()]),
-        { Nodes: { } nodes } => new(plan.List!.Entries, nodes) { MayGrow = place.Seeds is [] },
+        { Nodes: { } nodes } => new(plan.List!.Entries, nodes) { MayGrow = place.MayGrow },
         _ => ListedNodes.Of(plan.Source.SeedNodes) with { IsLeftToAkka = plan is { Source: BorrowedSystem, Recovery: Recovery.None } },
     };
 

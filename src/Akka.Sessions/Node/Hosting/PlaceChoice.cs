@@ -98,7 +98,7 @@ internal sealed class PlaceChoice(
         else if (place.IsAlone && environment.IsDevelopment()) _log.AloneInDevelopment();
         else if (place.IsAlone) _log.Alone();
         else if (List is { MayChange: true } && place.Nodes is [_]) _log.OnlyOneFound(node.Self);
-        else if (JoinRequirements.IsOnlySeed(node.Self, place.Nodes?.Select(Address.Parse) ?? node.ClusterSettings.SeedNodes)) _log.OnlySeed(node.Self);
+        else if (JoinRequirements.IsOnlySeed(node.Self, place.Nodes!.Select(Address.Parse))) _log.OnlySeed(node.Self);
     }
 
     public void Dispose()

@@ -5,10 +5,9 @@ namespace Akka.Sessions.Lifecycle;
 /// whoever listens at an address, and the first seed node would start a cluster whenever the other nodes are slow.
 /// </summary>
 /// <param name="nodes">What is known of the other nodes.</param>
-/// <param name="timeouts">How long to wait for them.</param>
 /// <param name="begun">The uptime at which this actor system began.</param>
 /// <param name="destination">Addresses of the cluster that this node moves to. It is empty if any cluster will do.</param>
-internal sealed class JoinRules(KnownNodes nodes, LifecycleTimeouts timeouts, TimeSpan begun, IReadOnlyList<string> destination)
+internal sealed class JoinRules(KnownNodes nodes, TimeSpan begun, IReadOnlyList<string> destination)
 {
     // If the destination isn't found in that time, it may be gone.
     private static readonly TimeSpan DestinationTimeout = TimeSpan.FromSeconds(20);
@@ -66,21 +65,14 @@ internal sealed class JoinRules(KnownNodes nodes, LifecycleTimeouts timeouts, Ti
     // then has this node's card as well, or its card names its cluster.
     private string? AwaitedToFound(KnownNode[] listed, TimeSpan now)
     {
-        if (nodes.Evidence.FoundingOrder is not { } order) return "no cluster has been found yet";
+        if (nodes.Evidence.FoundingOrder is not { } order)
+            return listed.Length > 0 ? ReadinessRules.Describe(listed[0]) : Absences.WithoutCluster.Awaited;
         if (nodes.Ours(now).FirstOrDefault(node => GoesFirst(node, order)) is { } first)
             return $"the node at {first.Place} has not started the cluster yet";
         if (nodes.List.MayGrow && now - begun < LifecycleTimeouts.Closed) return "the list may soon lead to more nodes";
-
-        // If half of the nodes are silent, they may be serving together, and this node is the one that is cut off.
-        var isMinority = listed.Count(node => node.Finding is Finding.NoAnswer or Finding.Slow) * 2 > listed.Length;
-        var unknown = Array.Find(listed, node => node.Finding switch
-        {
-            Finding.Closed => nodes.PresenceOf(node, now) is Presence.Unknown,
-            Finding.Slow => now - begun < timeouts.Long,
-            Finding.NoAnswer => now - begun < (isMinority ? timeouts.Long : timeouts.Short),
-            Finding.Unconfirmed or Finding.WithoutCard => now - begun < timeouts.Short,
-            _ => false,
-        });
+        // A node without cards may be in a cluster, and then it soon lets this node in.
+        var unknown = Array.Find(listed, node =>
+            (node.Finding is Finding.WithoutCard || nodes.PresenceOf(node, now) is Presence.Unknown) && now - begun < nodes.TimeoutFor(node, now));
         return unknown is null ? null : ReadinessRules.Describe(Array.Find(listed, ReadinessRules.HasSessionsOutOfReach) ?? unknown);
     }
 

@@ -35,14 +35,15 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
     public IEnumerable<string> Addresses => List.Addresses.Union(_memberAt.Keys, StringComparer.Ordinal);
 
     /// <summary>What shows other nodes whether they belong with this one.</summary>
-    public ClusterEvidence Evidence => new(List.Entries, [.. List.Addresses.Select(NameOf)], _past)
+    public ClusterEvidence Evidence => new(
+        List.Entries, [.. List.Entries.Count > 0 ? List.Addresses.Select(NameOf) : _holders.Select(member => member.Address)], _past)
     {
         IsBehindName = List.IsBehindName,
         // The nodes behind a name are in the order of their addresses, whichever of them a name server knows.
         FoundingOrder = List.IsLeftToAkka || PositionOf(Self.Member.Address) is not { } position ? null : List.IsBehindName ? 0 : position,
     };
 
-    /// <summary>Called when this node has another actor system. Only its past stays certain.</summary>
+    /// <summary>Called when this node has another actor system. Forgets all answers, but remembers former members.</summary>
     public void BeginLife(ClusterCard self, ListedNodes list)
     {
         (Self, List, _holders) = (self, list, []);
@@ -95,16 +96,15 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
         Note(_probes, address, new(name ?? (finding is Finding.Closed ? address : former), finding, begun, begun));
     }
 
-    /// <summary>Takes the card of a node, and returns whether that node belongs with this one.</summary>
-    public Finding OnCard(ClusterCard card, TimeSpan now)
+    /// <summary>Takes the card of a node, and finds out whether that node belongs with this one.</summary>
+    public void OnCard(ClusterCard card, TimeSpan now)
     {
         var name = card.Member.Address;
         var finding = IsOfOtherSystem(name) ? Finding.OtherName : BelongsHere(card) ? Finding.Ours : Finding.Unconfirmed;
-        // A question to a node with another name says nothing about the sender's sessions.
-        if (name == Self.Member.Address || (finding is Finding.OtherName && card.IsQuestion)) return finding;
+        // If an earlier release asks a node with another name, it leaves out its sessions.
+        if (name == Self.Member.Address || (finding is Finding.OtherName && card.IsQuestion)) return;
         if (finding is not Finding.Ours) _memberAt.Remove(name);
         Note(_answers, name, new(name, finding, now, now) { Card = finding is Finding.Ours ? card : null, HasSessions = card.Sessions > 0 });
-        return finding;
     }
 
     /// <summary>Called when an actor system has answered, but not yet with a card.</summary>
@@ -147,6 +147,15 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
         Finding.Closed when now - node.Since >= ClosedFor && node.At - node.Since >= ClosedFor - ProbeInterval => Presence.Absent,
         _ => Presence.Unknown,
     };
+
+    /// <summary>Returns how long a new life of this node waits for a node that is unknown.</summary>
+    public TimeSpan TimeoutFor(KnownNode node, TimeSpan now)
+    {
+        if (node.Finding is not Finding.NoAnswer) return node.Finding is Finding.Slow or Finding.Closed ? timeouts.Long : timeouts.Short;
+        // If half of the nodes are silent, they may be serving together, and this node is the one that is cut off.
+        KnownNode[] others = [.. At(List.Addresses, now)];
+        return others.Count(other => other.Finding is Finding.NoAnswer or Finding.Slow) * 2 > others.Length ? timeouts.Long : timeouts.Short;
+    }
 
     /// <summary>The nodes that belong with this one, and have answered lately.</summary>
     public IEnumerable<KnownNode> Ours(TimeSpan now) =>

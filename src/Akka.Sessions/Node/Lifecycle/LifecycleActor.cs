@@ -119,8 +119,7 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
     {
         var name = other.Path.Address.ToString();
         if (other.Path.Name != Name) life.Nodes.OnAnswerWithoutCard(name, hasSessions: other.Path.Name == SessionNode.ManagerName, Now);
-        // An earlier release with another name must not take this node for one that it can join.
-        else other.Tell((life.Nodes.IsOfOtherSystem(name) ? life.Nodes.Self : life.CardOf(here)) with { IsQuestion = true });
+        else other.Tell(life.QuestionFor(name, here, Now));
     }
 
     private void OnCard(NodeLifecycle life, ClusterCard card, OwnCluster here)

@@ -48,7 +48,7 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
     public void OnStarted(ClusterCard self, ListedNodes list, TimeSpan now)
     {
         Nodes.BeginLife(self with { IsFixed = recovery is Recovery.None }, list);
-        (_join, _readiness, _merge) = (new(Nodes, timeouts, now, _destination), new(Nodes, timeouts, now), new(Nodes));
+        (_join, _readiness, _merge) = (new(Nodes, now, _destination), new(Nodes, timeouts, now), new(Nodes));
         (Stage, _startedAt, _destination) = (IsStopping ? NodeStage.Draining : NodeStage.Joining, now, []);
         Absences = Absences.WithoutCluster;
     }
@@ -126,13 +126,14 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
         };
     }
 
+    /// <summary>Returns the question for the node with this address.</summary>
+    public ClusterCard QuestionFor(string name, OwnCluster here, TimeSpan now) => CardFor(name, here, now) with { IsQuestion = true };
+
     /// <summary>Takes the card of another node. Returns the card to send back; null if the other node wants none.</summary>
     public ClusterCard? OnCard(ClusterCard card, OwnCluster here, TimeSpan now)
     {
-        var finding = Nodes.OnCard(card, now);
-        if (!card.IsQuestion) return null;
-        // Earlier releases would move into any cluster that they hear of.
-        return finding is Finding.Unconfirmed && card.Evidence is null ? Nodes.Self : CardOf(here);
+        Nodes.OnCard(card, now);
+        return card.IsQuestion ? CardFor(card.Member.Address, here, now) : null;
     }
 
     /// <summary>Returns the addresses to ask. Until this node is ready, it also asks the members, or those of the cluster to join.</summary>
@@ -144,6 +145,11 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
             : Nodes.Ours(now).SelectMany(node => node.Card!.Reachable);
         return outside.Union(members, StringComparer.Ordinal).Where(address => address != Nodes.Self.Member.Address);
     }
+
+    private ClusterCard CardFor(string name, OwnCluster here, TimeSpan now) => CardOf(here) with
+    {
+        IsGuarded = Nodes.At(name, now).Finding is not Finding.Ours && (Nodes.IsOfOtherSystem(name) || Nodes.PositionOf(name) is null),
+    };
 
     private NodeStep? SeekCluster(TimeSpan now)
     {

@@ -90,7 +90,7 @@ internal sealed class ReadinessRules(KnownNodes nodes, LifecycleTimeouts timeout
         if (age < timeouts.Long && nodes.CardsWithin(UnderWay, now).FirstOrDefault(card => IsUnderWay(card, here)) is { } coming)
             return $"the node at {ListedNodes.PlaceOf(coming.Member.Address)} has sessions, and is not in this cluster yet";
         var awaited = Array.Find(outside, HasSessionsOutOfReach) ?? Array.Find(outside, node =>
-            nodes.PresenceOf(node, now) is Presence.Unknown && age < (node.Finding is Finding.Slow ? timeouts.Long : timeouts.Short));
+            nodes.PresenceOf(node, now) is Presence.Unknown && age < nodes.TimeoutFor(node, now));
         return awaited is null ? null : Describe(awaited);
     }
 

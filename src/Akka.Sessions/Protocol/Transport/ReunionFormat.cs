@@ -9,11 +9,13 @@ internal static class ReunionFormat
     public static IMessage Write(ClusterCard card)
     {
         var (application, heir) = CommonFormat.Application(card.Application, card.IsHeir);
+        var oldest = card.Oldest is { } member ? CommonFormat.Member(member) : null;
         return new Wire.Format.ClusterCard
         {
             Member = CommonFormat.Member(card.Member),
             ContextName = card.ContextName,
-            Oldest = card.Oldest is { } oldest ? CommonFormat.Member(oldest) : null,
+            Oldest = card.IsGuarded ? null : oldest,
+            GuardedOldest = card.IsGuarded ? oldest : null,
             Members = card.Members,
             Sessions = card.Sessions,
             IsFixed = card.IsFixed,
@@ -33,7 +35,8 @@ internal static class ReunionFormat
         var card = Parsing.Read(Wire.Format.ClusterCard.Parser, bytes, "card of a cluster");
         return new(CommonFormat.Member(card.Member), WireLimits.Text(card.ContextName, WireLimits.ContextNameLength, "context name"))
         {
-            Oldest = card.Oldest is { } oldest ? CommonFormat.Member(oldest) : null,
+            Oldest = (card.Oldest ?? card.GuardedOldest) is { } oldest ? CommonFormat.Member(oldest) : null,
+            IsGuarded = card.GuardedOldest is not null,
             Members = (int)WireLimits.Number(card.Members, 0, "number of members"),
             Sessions = (int)WireLimits.Number(card.Sessions, 0, "number of sessions"),
             IsFixed = card.IsFixed,

@@ -71,6 +71,18 @@ public sealed class ListedNamesTests
     }
 
     [Fact]
+    public async Task A_name_that_no_longer_exists_loses_its_addresses()
+    {
+        (_answers["blue"], _answers["green"]) = (Answer("10.0.0.1 10.0.0.2"), Answer("10.0.0.3 10.0.0.4"));
+        var places = Places("blue, green");
+        await places.FindAsync();
+
+        _answers["green"] = Failure(SocketError.HostNotFound);
+
+        Assert.DoesNotContain(Assert.Single(await places.FindAsync()).Nodes!, node => node.Contains("10.0.0.3", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task An_answer_that_comes_after_the_timeout_counts_and_stays_while_the_name_server_fails()
     {
         var answer = new TaskCompletionSource<IPAddress[]>();

@@ -19,6 +19,11 @@ public sealed class ClusterEvidenceTests
     [InlineData("shop.a = 1 2", "shop.b = 2", false)]
     [InlineData("shop = 1 2 3", "shop = 2 4 5", false)]
     [InlineData("shop.a = 1 2 3 6", "shop.b = 1 2 4 5", false)]
+    [InlineData("shop.a = 1 2 3", "shop.b = 1 2 4", false)]
+    [InlineData("web = 1 2", "web.shop = 1 2", true)]
+    [InlineData("web = 1 2 3", " = 2 3", true)]
+    [InlineData("web = 1 2 3", " = 2 4 5", false)]
+    [InlineData(" = 1", " = 2", false)]
     public void Two_nodes_belong_together_by_their_lists_and_not_by_an_old_address(string first, string second, bool isTogether)
     {
         var (one, other) = (EvidenceOf(first, past: 1), EvidenceOf(second, past: 2));
@@ -44,7 +49,9 @@ public sealed class ClusterEvidenceTests
 
         Assert.Null(b.Run(100).Step);
         Assert.Empty(b.Life.AddressesToAsk(b.Here, b.Now));
-        Assert.Null(b.Life.OnCard(ofEarlierRelease with { IsQuestion = true }, b.Here, b.Now)!.Oldest);
+        ClusterCard[] sent = [b.Life.QuestionFor(C.Address, b.Here, b.Now), b.Life.OnCard(ofEarlierRelease with { IsQuestion = true }, b.Here, b.Now)!];
+        Assert.All(sent, card => Assert.Null(global::Akka.Sessions.Wire.Format.ClusterCard.Parser.ParseFrom(MessageCodec.Write(card)).Oldest));
+        Assert.All(sent, card => Assert.Equal(B, ((ClusterCard)MessageCodec.Read("cc", MessageCodec.Write(card))).Oldest));
     }
 
     [Fact]
@@ -63,6 +70,6 @@ public sealed class ClusterEvidenceTests
     private static ClusterEvidence EvidenceOf(string list, ulong past)
     {
         var parts = list.Split(" = ");
-        return new(parts[0].Split(' '), parts[^1].Split(' '), [past]) { IsBehindName = parts.Length > 1 };
+        return new(parts[0].Split(' ', StringSplitOptions.RemoveEmptyEntries), parts[^1].Split(' '), [past]) { IsBehindName = parts.Length > 1 };
     }
 }

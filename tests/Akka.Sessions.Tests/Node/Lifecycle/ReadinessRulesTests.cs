@@ -7,7 +7,7 @@ public sealed class ReadinessRulesTests
 {
     [Theory]
     [InlineData((int)Finding.Closed, 9, false)]
-    [InlineData((int)Finding.NoAnswer, 30, true)]
+    [InlineData((int)Finding.NoAnswer, 150, true)]
     [InlineData((int)Finding.Slow, 150, true)]
     public void A_node_that_is_alone_waits_for_each_node_of_its_list_and_then_names_it_as_missing(int finding, int second, bool mayLack)
     {
