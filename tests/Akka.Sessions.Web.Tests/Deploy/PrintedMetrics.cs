@@ -34,7 +34,7 @@ internal static class PrintedMetrics
 
     private static async Task ServeAsync(HttpContext http)
     {
-        http.Session.SetString("cart", "tea");
+        http.Session.SetString("page", http.Request.Path);
         if (http.Request.Path == "/too-much") Assert.Throws<SessionLimitException>(() => http.Session.SetString(new('x', 100_000), ""));
         // What is written into a session that has ended cannot be committed.
         if (http.Request.Path == "/end-meanwhile")
