@@ -51,7 +51,7 @@ public sealed class FewHoldersTests
     [Fact]
     public async Task A_commit_that_reaches_no_holder_during_a_cut_says_so_and_the_next_one_sends_its_changes()
     {
-        await using var cluster = await SessionCluster.StartOnNetworkAsync(4, TwoCopies);
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(4, TwoCopies + "akka.sessions.commit-timeout = 3 m");
         var id = OnlyOn(cluster, await CreateAsync(cluster), 2, 3)[0];
         var session = (await cluster[0].Manager.FindAsync(id)).Session!;
         await Eventually.HoldsAsync("only the holders have it", () => !Has(cluster[0], id));

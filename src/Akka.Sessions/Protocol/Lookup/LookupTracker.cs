@@ -96,11 +96,11 @@ internal sealed class LookupTracker(
         return CloseWhere(search => search.IsOver);
     }
 
-    /// <summary>Called when this member stood still. It heard no answer meanwhile, so the time of all searches begins anew.</summary>
-    public void OnStandstill(DateTimeOffset now)
+    /// <summary>Called when this member stood still. It heard no answer meanwhile, so that time counts for no search.</summary>
+    public void OnStandstill(TimeSpan pause, DateTimeOffset now)
     {
         _wakingUntil = now + limits.LongestWait;
-        foreach (var search in _open.Values) search.Since = search.RepeatedAt = now;
+        foreach (var search in _open.Values) (search.Since, search.RepeatedAt) = (now - search.Since > pause ? search.Since + pause : now, now);
     }
 
     public IReadOnlyList<Search> OnTime(DateTimeOffset now)

@@ -115,9 +115,9 @@ internal sealed class Lookups : GroupPart
     /// <summary>To be called every <c>announce-interval</c>.</summary>
     public void OnTick()
     {
-        if (Now - _lastTick > Settings.Replication.AnnounceInterval * MissedTicks)
+        if (Now - _lastTick is { } pause && pause > Settings.Replication.AnnounceInterval * MissedTicks)
         {
-            _searches.OnStandstill(Now);
+            _searches.OnStandstill(pause, Now);
             _tokenWaits.OnStandstill();
         }
 

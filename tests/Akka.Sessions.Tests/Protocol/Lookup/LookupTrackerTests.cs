@@ -99,14 +99,14 @@ public sealed class LookupTrackerTests
     }
 
     [Fact]
-    public void After_a_standstill_the_time_begins_anew_and_members_out_of_reach_get_as_long_as_others()
+    public void A_standstill_does_not_count_and_then_members_out_of_reach_get_as_long_as_others()
     {
         Begin(Id, View(B));
-        _lookups.OnStandstill(After(6000));
+        _lookups.OnStandstill(TimeSpan.FromSeconds(5), After(6000));
         See(View(Unreachable(B)));
 
-        Assert.Empty(_lookups.OnTime(After(10_999)));
-        Assert.Equal(Unanswered, Assert.Single(_lookups.OnTime(After(11_000))).NotFound);
+        Assert.Empty(_lookups.OnTime(After(9_999)));
+        Assert.Equal(Unanswered, Assert.Single(_lookups.OnTime(After(10_000))).NotFound);
     }
 
     [Fact]
