@@ -35,23 +35,23 @@ internal readonly struct SessionSearch(RequestSession request, WebSessions sessi
     {
         var ((cookie, next, _), candidates, tokens, _) = request.Carried;
         SessionLookup lookup = default, beside = default;
+        // This one first. A node that waits for it may learn meanwhile that the former session has ended, and must not serve that instead.
+        if (next.Id is { } nextId)
+        {
+            beside = await sessions.Manager.FindAsync(nextId, tokens?.Tokens, cancellationToken);
+            tokens?.Deny(beside.DeniedTokens);
+            next = next.After(beside, sessions.Options.CookieGrace);
+        }
+
         foreach (var candidate in candidates)
         {
             if (candidate.Id is not { } id) continue;
-            lookup = await sessions.Manager.FindAsync(id, tokens?.Tokens, cancellationToken);
+            lookup = id == next.Id ? beside : await sessions.Manager.FindAsync(id, tokens?.Tokens, cancellationToken);
             tokens?.Deny(lookup.DeniedTokens);
             var found = candidate.After(lookup, sessions.Options.CookieGrace);
             if (cookie.Former is FormerSession.None || found.Weight > cookie.Weight) cookie = found;
             else if (found.Weight == cookie.Weight && found.State is CookieState.Superseded) cookie = found;
             if (lookup.Session is not null) break;
-        }
-
-        if (next.Id is { } nextId)
-        {
-            var isSame = nextId == cookie.Id && candidates.Length == 1;
-            beside = isSame ? lookup : await sessions.Manager.FindAsync(nextId, tokens?.Tokens, cancellationToken);
-            tokens?.Deny(beside.DeniedTokens);
-            next = next.After(beside, sessions.Options.CookieGrace);
         }
 
         (request.Binding, request.Next) = (request.Binding.Found(cookie, next), beside.Session);

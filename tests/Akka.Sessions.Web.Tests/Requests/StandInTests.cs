@@ -26,6 +26,23 @@ public sealed class StandInTests
     }
 
     [Fact]
+    public async Task A_node_that_hears_of_the_former_sessions_end_while_it_looks_for_the_next_one_serves_the_next_one()
+    {
+        await using var app = await WebApp.ServingAsync(ServeAsync);
+        var (former, next, others) = (SessionId.New(), SessionId.New(), new TaskCompletionSource());
+        (app.Manager.Stored[former], app.Manager.UnknownGate) = (new(app.Manager.Now), others.Task);
+        var response = app.Visit().WithSession(former).With(Next, next.Value).GetAsync();
+        await Eventually.TrueAsync(() => app.Manager.Searches.Any(search => search.Id == next));
+
+        app.Manager.Stored.Clear();
+        app.Manager.Ended[former] = SessionEndReason.Invalidated;
+        app.Manager.Stored[next] = new(app.Manager.Now) { Attributes = { ["cart"] = "new"u8.ToArray() } };
+        others.SetResult();
+
+        Assert.Equal("new ", (await response).Text);
+    }
+
+    [Fact]
     public async Task A_planted_stand_in_gives_nothing_to_the_session_of_somebody_else()
     {
         await using var app = await WebApp.ServingAsync(ServeAsync);
