@@ -80,6 +80,13 @@ internal sealed class PlayedLife(PlayedWorld world, PlayedNode node, MemberId id
         if (Cluster is null && _joining is { } entrance && _seconds % 2 == 0) Send(entrance, other => other.OnJoin(this));
         node.Perform(this, Lifecycle.Decide(here, world.Now));
         if (!IsReady && _isTransferred && Lifecycle is { Stage: NodeStage.Joining, Absences.Awaited: null }) BecomeReady();
+        else if (IsReady && _seconds % 10 == 0) Serve();
+    }
+
+    private void Serve()
+    {
+        node.Sessions.Add(world.Now + TimeSpan.FromTicks(id.Incarnation));
+        ShareSessions();
     }
 
     private void Probe(string address)
@@ -143,7 +150,8 @@ internal sealed class PlayedLife(PlayedWorld world, PlayedNode node, MemberId id
 
     private void ShareSessions()
     {
-        PlayedLife[] members = [.. Cluster!.Members.Where(member => member is { IsAlive: true, _isTransferred: true } && member.Cluster == Cluster)];
+        var members = Cluster!.Members.FindAll(member =>
+            member is { IsAlive: true, _isTransferred: true } && member.Cluster == Cluster && !world.IsCut(id.Address, member.Id.Address));
         foreach (var member in members) node.Sessions.UnionWith(member.Node.Sessions);
         foreach (var member in members) member.Node.Sessions.UnionWith(node.Sessions);
     }
@@ -160,7 +168,6 @@ internal sealed class PlayedLife(PlayedWorld world, PlayedNode node, MemberId id
         PlayedWorld.Require(
             Cluster.Members.Count > 1 || Lifecycle.Nodes.List.Addresses.Count == 1 || missing.Count > 0, $"{id} is plainly healthy alone");
         IsReady = true;
-        node.Sessions.Add(world.Now);
-        ShareSessions();
+        Serve();
     }
 }
