@@ -52,6 +52,10 @@ internal static class FailureModel
             "ReturnTests.A_lease_that_was_taken_away_writes_nothing_over_the_next_holder_in_either_life_of_its_node",
             "FencingTests.A_write_that_no_majority_has_loses_against_the_next_holder_whatever_the_clocks_say",
         ],
+        ["A node crashes after it has removed the other node, and before they meet again"] =
+        [
+            "CrashTests.What_nobody_else_has_dies_with_its_node",
+        ],
         ["Exclusive requests while both nodes continue"] =
         [
             "FencingTests.A_write_keeps_its_stamp_when_its_member_goes_on_alone",
