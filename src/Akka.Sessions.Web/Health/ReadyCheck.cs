@@ -5,8 +5,8 @@ namespace Akka.Sessions.Web.Health;
 
 /// <summary>
 /// Whether a load balancer may send requests here. If not, the description says what is missing. The node is only degraded if members are
-/// missing, unreachable or behind, settings differ, the cache fails, the memory is full everywhere, or each node is alone: no other node would serve
-/// better.
+/// missing, unreachable or behind, settings differ, the cache fails, the memory is full everywhere, or each node is alone: no other node
+/// would serve better.
 /// </summary>
 internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) : IHealthCheck
 {

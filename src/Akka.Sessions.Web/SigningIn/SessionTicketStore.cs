@@ -141,7 +141,8 @@ internal sealed class SessionTicketStore(
     private async Task<AuthenticationTicket?> ReadAsync(string key, RequestTicket noted, CancellationToken cancellationToken)
     {
         if (await Stored.FindAsync(key, cancellationToken) is not { } session) return null;
-        // The browser has this ticket now, so only somebody else would still bring the former one. A node that has stopped leaves that to others.
+        // The browser has this ticket now, so only somebody else would still bring the former one. A node that has stopped leaves that to
+        // others.
         if (TicketContent.TakeFormer(session) is { } former)
         {
             // After a double click the former ticket has two followers. A sign-out with this one must end the other.

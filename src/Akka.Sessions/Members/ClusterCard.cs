@@ -51,8 +51,10 @@ internal sealed record ClusterCard(MemberId Member, string ContextName) : ISessi
     public bool IsQuestion { get; init; }
 
     /// <summary>Returns the card of a node that is in no cluster.</summary>
-    public static ClusterCard Of(MemberId self, SessionSettings settings) =>
-        new(self, settings.Context) { Application = settings.Application, IsContextChosen = settings.IsContextChosen, IsHeir = settings.IsHeir };
+    public static ClusterCard Of(MemberId self, SessionSettings settings) => new(self, settings.Context)
+    {
+        Application = settings.Application, IsContextChosen = settings.IsContextChosen, IsHeir = settings.IsHeir,
+    };
 
     /// <summary>Whether both belong to the same application, and so share their sessions.</summary>
     public bool IsOfApplicationOf(ClusterCard other) =>

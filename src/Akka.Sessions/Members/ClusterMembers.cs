@@ -58,7 +58,9 @@ internal sealed class ClusterMembers(UniqueAddress self, string role)
         }
     }
 
-    /// <summary>The cluster has ended on this node. It then says that all members are removed, and this node need not be the first.</summary>
+    /// <summary>
+    /// The cluster has ended on this node. It then says that all members are removed, and this node need not be the first.
+    /// </summary>
     public void OnEnded() => Remove(self);
 
     private void OnMember(Member member)

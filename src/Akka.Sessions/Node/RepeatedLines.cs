@@ -67,7 +67,8 @@ internal sealed class RepeatedLines : IDisposable
         public bool IsEnabled(LogLevel logLevel) => log.IsEnabled(logLevel);
 
         // Whoever has turned on Debug looks for single requests, and gets every line.
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             if (!events.Contains(eventId.Id) || lines.IsFirst(eventId.Id, new(log, logLevel, eventId.Id, formatter(state, exception))))
                 log.Log(logLevel, eventId, state, exception, formatter);

@@ -4,7 +4,8 @@ namespace Akka.Sessions.Node;
 
 /// <summary>
 /// The application's keys, which all members share. This process has all of them in memory, also those that another member adds later. It
-/// offers them whenever its cluster lacks one. So a key survives if all members are removed, or if it was made in a cluster that the node left.
+/// offers them whenever its cluster lacks one. So a key survives if all members are removed, or if it was made in a cluster that the node
+/// left.
 /// </summary>
 /// <remarks>Whoever needs a key may block a thread, so nothing here continues in the caller's context.</remarks>
 internal sealed class SharedKeyRing : ISharedKeyRing

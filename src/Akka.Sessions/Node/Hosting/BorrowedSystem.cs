@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Hosting;
 
-/// <summary>The application's own actor system. The sessions neither start nor end it, but let running requests finish before it ends.</summary>
+/// <summary>
+/// The application's own actor system. The sessions neither start nor end it, but let running requests finish before it ends.
+/// </summary>
 internal sealed class BorrowedSystem(ActorSystem system, IHostApplicationLifetime lifetime, ILogger log) : IActorSystemSource
 {
     private static readonly string[] PhasesBeforeLeaving =
@@ -23,8 +25,8 @@ internal sealed class BorrowedSystem(ActorSystem system, IHostApplicationLifetim
 
     /// <summary>
     /// Some applications end their actor system while the web server still has requests: at ApplicationStopping, or as a hosted service.
-    /// Akka.Hosting does so if AddAkka was called after ConfigureWebHostDefaults, or with HostOptions.ServicesStopConcurrently. And Akka.NET
-    /// ends it when somebody tells the node to leave the cluster.
+    /// Akka.Hosting does so if AddAkka was called after ConfigureWebHostDefaults, or with HostOptions.ServicesStopConcurrently. And
+    /// Akka.NET ends it when somebody tells the node to leave the cluster.
     /// </summary>
     /// <param name="runner">Runs the node.</param>
     /// <param name="stopServer">Stops the web server.</param>
@@ -49,7 +51,8 @@ internal sealed class BorrowedSystem(ActorSystem system, IHostApplicationLifetim
         // The other nodes may ignore this node within a second, so there is no time to wait until the load balancer notices.
         void StopAsTold()
         {
-            if (!node.Settings.StopHostWhenDowned || lifetime.ApplicationStopping.IsCancellationRequested || !runner.BeginStopping()) return;
+            if (!node.Settings.StopHostWhenDowned || lifetime.ApplicationStopping.IsCancellationRequested || !runner.BeginStopping())
+                return;
             log.ToldToLeave(node.Self);
             _ = stopping.Value;
             _ = Task.Run(lifetime.StopApplication);

@@ -22,13 +22,15 @@ internal sealed record BrokenLinks(
     {
         HashSet<MemberId> all = [.. Members, .. Joining];
         var links = Links.Where(link => all.Contains(link.From) && all.Contains(link.To)).ToArray();
-        // Who has seen a state spreads slowly around a broken link. So whoever reports a link, and is reached by an informed member, counts too.
+        // Who has seen a state spreads slowly around a broken link. So whoever reports a link, and is reached by an informed member, counts
+        // too.
         var connected = links.Select(link => link.From)
             .Where(reporter => Informed.Any(member => all.Contains(member) && !links.Contains((member, reporter))))
             .Union(Informed).ToHashSet();
         if (!links.Any(link => connected.Contains(link.To)) || Members.Count(connected.Contains) * 2 <= Members.Count) return [];
 
-        var apart = links.Concat(links.Select(link => (From: link.To, To: link.From))).Distinct().ToLookup(link => link.From, link => link.To);
+        var apart =
+            links.Concat(links.Select(link => (From: link.To, To: link.From))).Distinct().ToLookup(link => link.From, link => link.To);
         // These have crashed, or are on the other side of a cut.
         var removed = links.Select(link => link.To).Where(member => !connected.Contains(member)).ToHashSet();
         foreach (var group in new[] { Members, Joining })
@@ -36,7 +38,8 @@ internal sealed record BrokenLinks(
             var open = group.Where(member => !removed.Contains(member)).ToList();
             while (open.Count > 0)
             {
-                // Keeps the member that costs the fewest others. Of several it keeps the oldest, so a node that comes back displaces nobody.
+                // Keeps the member that costs the fewest others. Of several it keeps the oldest, so a node that comes back displaces
+                // nobody.
                 var kept = open.MinBy(member => apart[member].Count(open.Contains));
                 removed.UnionWith(apart[kept]);
                 open.RemoveAll(member => member == kept || removed.Contains(member));

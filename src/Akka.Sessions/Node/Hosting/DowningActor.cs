@@ -43,8 +43,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster, Props ofMany, TimeSp
     private void OnState(ClusterEvent.CurrentClusterState state)
     {
         var chosen = BrokenLinksIn(state).ToRemove();
-        // Whoever has not joined yet, or is leaving, does not count for the resolver either. Whoever is being removed still does: the side that
-        // the resolver removes must not take itself for two members.
+        // Whoever has not joined yet, or is leaving, does not count for the resolver either. Whoever is being removed still does: the side
+        // that the resolver removes must not take itself for two members.
         Member[] members = [.. state.Members.Where(member => Counts(member) || member.Status is MemberStatus.Down)];
         RunResolver(chosen.Count == 0 && members.Length > 2);
         if (chosen.Count > 0)
@@ -78,8 +78,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster, Props ofMany, TimeSp
         else Timers.StartSingleTimer(nameof(Removal), removal, stableAfter * (removal.IsLater ? 1.5 : 1));
     }
 
-    // Akka.NET tells a removed member that it must end. If a cut ended just when two members had removed each other, both would hear that and
-    // end. So one of them is later and does not tell the other, which is refused here from then on.
+    // Akka.NET tells a removed member that it must end. If a cut ended just when two members had removed each other, both would hear that
+    // and end. So one of them is later and does not tell the other, which is refused here from then on.
     private void Remove(Removal removal)
     {
         _planned = null;

@@ -6,8 +6,8 @@ namespace Akka.Sessions.Hosting;
 
 /// <summary>
 /// Decides who goes on when members lose each other, by how many there are, since a list of names does not say that. Two members have no majority,
-/// so each goes on without the other, and later they become one cluster again. Of more, Akka.NET's split brain resolver keeps the majority, unless only
-/// some links are broken (<see cref="BrokenLinks"/>). Whoever has chosen one of its strategies gets that in all cases.
+/// so each goes on without the other, and later they become one cluster again. Of more, Akka.NET's split brain resolver keeps the majority,
+/// unless only some links are broken (<see cref="BrokenLinks"/>). Whoever has chosen one of its strategies gets that in all cases.
 /// </summary>
 internal sealed class DowningByNumber(ActorSystem system, Cluster.Cluster cluster) : IDowningProvider
 {

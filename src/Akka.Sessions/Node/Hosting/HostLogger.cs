@@ -8,8 +8,8 @@ using HostLogLevel = Microsoft.Extensions.Logging.LogLevel;
 namespace Akka.Sessions.Hosting;
 
 /// <summary>
-/// Writes Akka.NET's log to the host's log. <c>akka.loggers</c> names this type, and it finds the logger factory in the setup. While a node is
-/// away, Akka.NET repeats its messages, so repeats are counted, and the messages of the transport lose their stack traces.
+/// Writes Akka.NET's log to the host's log. <c>akka.loggers</c> names this type, and it finds the logger factory in the setup. While a node
+/// is away, Akka.NET repeats its messages, so repeats are counted, and the messages of the transport lose their stack traces.
 /// </summary>
 #pragma warning disable CA1001 // An actor disposes what it has when it stops.
 internal sealed class HostLogger : ReceiveActor

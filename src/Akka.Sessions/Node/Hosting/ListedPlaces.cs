@@ -94,7 +94,8 @@ internal sealed class ListedPlaces
         var found = await machine.FindAsync(_list, _said.Family);
         var present = new NodeAddress(self.Host.Trim('[', ']'), self.Port!.Value);
         // Names that were unknown at the start may need the other family, and Akka.NET reads that setting only once.
-        var isDeaf = _said.Family is null && found.NeedsVersion6 != (_usesVersion6 ?? found.NeedsVersion6) && found.All.Any(node => !node.IsIp);
+        var isDeaf =
+            _said.Family is null && found.NeedsVersion6 != (_usesVersion6 ?? found.NeedsVersion6) && found.All.Any(node => !node.IsIp);
         if (_said.Host is not null) return PlaceOf(present, found, _said.With([present])) with { IsElsewhere = isDeaf };
         OwnAddress[] own = IPAddress.TryParse(present.Host, out var ip) && machine.IsOurs(ip)
             ? [new(present, present.Host)]

@@ -151,8 +151,8 @@ internal sealed class TypedAddress(Config typed)
     public bool HasSeedNodes => typed.GetStringList("akka.cluster.seed-nodes", []).Any(seed => !string.IsNullOrWhiteSpace(seed));
 
     /// <summary>
-    /// Whether Cluster Bootstrap finds the other nodes: it starts with the actor system, or it has a service to look for and starts later. Every
-    /// application with Akka.Management has its defaults, in which a name is a placeholder in angle brackets.
+    /// Whether Cluster Bootstrap finds the other nodes: it starts with the actor system, or it has a service to look for and starts later.
+    /// Every application with Akka.Management has its defaults, in which a name is a placeholder in angle brackets.
     /// </summary>
     public bool HasBootstrap =>
         typed.GetStringList("akka.extensions", []).Any(extension => extension.Contains("ClusterBootstrapProvider", StringComparison.Ordinal))

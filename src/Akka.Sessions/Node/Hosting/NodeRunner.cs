@@ -160,7 +160,8 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         await node.WhenEnded.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         Update(node, life =>
         {
-            if (life.WillRestart && node.EndCause is not EndCause.Left) _log.Returning(node.Self, node.EndReason, node.Board.Sessions.LiveCount);
+            if (life.WillRestart && node.EndCause is not EndCause.Left)
+                _log.Returning(node.Self, node.EndReason, node.Board.Sessions.LiveCount);
             return life.OnEnded(node.EndCause, clock.GetUptime());
         });
     }
@@ -191,7 +192,9 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         switch (step)
         {
             case NodeStep.Join(var address): node.AkkaCluster.Join(Address.Parse(address)); break;
-            case NodeStep.StopJoining when node.ClusterSettings.SeedNodes is { IsEmpty: false } seeds: node.AkkaCluster.JoinSeedNodes(seeds); break;
+            case NodeStep.StopJoining when node.ClusterSettings.SeedNodes is { IsEmpty: false } seeds:
+                node.AkkaCluster.JoinSeedNodes(seeds);
+                break;
             // Akka.NET has no call for this. But it drops the present attempt before it refuses an address of another actor system.
             case NodeStep.StopJoining: node.AkkaCluster.Join(node.AkkaCluster.SelfAddress.WithSystem(HostLogger.NoCluster)); break;
             case NodeStep.Found:

@@ -20,12 +20,14 @@ internal sealed record ProgramStart(string? Starter)
     // ASP.NET Core's server for tests, which WebApplicationFactory uses, is in an assembly with this name.
     private const string TestHost = ".TestHost";
 
-    // So ends the name of the assembly with WebApplicationFactory. If a test lets that use Kestrel, the host has the lifetime of an ordinary process.
+    // So ends the name of the assembly with WebApplicationFactory. If a test lets that use Kestrel, the host has the lifetime of an
+    // ordinary process.
     private const string TestFactory = ".Mvc.Testing";
 
     /// <summary>A tool reads what the program has configured. Nobody will ever send it a request.</summary>
     public bool IsByTool =>
-        Starter is not null && !Starter.EndsWith(TestHost, StringComparison.Ordinal) && !Starter.EndsWith(TestFactory, StringComparison.Ordinal);
+        Starter is not null && !Starter.EndsWith(TestHost, StringComparison.Ordinal)
+            && !Starter.EndsWith(TestFactory, StringComparison.Ordinal);
 
     /// <param name="lifetime">Decides when the host ends. An ordinary process has that of .NET, or one of its own.</param>
     /// <param name="environment">Names the application for which the host was built.</param>
@@ -41,15 +43,17 @@ internal sealed record ProgramStart(string? Starter)
     /// <summary>
     /// Whether the node must stay alone. Those of tests may form a cluster, but only with addresses that no other machine can have.
     /// </summary>
-    public bool IsAlone(SessionsOptions options, Config typed) => IsByTool || (Starter is not null && !HostsIn(options, typed).All(TypedAddress.IsLoopback));
+    public bool IsAlone(SessionsOptions options, Config typed) =>
+        IsByTool || (Starter is not null && !HostsIn(options, typed).All(TypedAddress.IsLoopback));
 
     private static bool IsCalledBy(Assembly factory) =>
         new StackTrace().GetFrames().Any(frame => frame.GetMethod()?.DeclaringType?.Assembly == factory);
 
-    // The factory is not on the stack if the program has awaited something. But it has named the host after that program, and the process runs
-    // the tests.
+    // The factory is not on the stack if the program has awaited something. But it has named the host after that program, and the process
+    // runs the tests.
     private static bool IsOfAnotherProgram(IHostEnvironment environment, Assembly[] loaded) => loaded.Any(assembly =>
-        assembly.GetName().Name == environment.ApplicationName && assembly.EntryPoint is not null && assembly != Assembly.GetEntryAssembly());
+        assembly.GetName().Name == environment.ApplicationName && assembly.EntryPoint is not null
+            && assembly != Assembly.GetEntryAssembly());
 
     private static IEnumerable<string> HostsIn(SessionsOptions options, Config typed)
     {

@@ -136,7 +136,8 @@ internal sealed class SessionSystem(
             _log.ApplicationsSurvivorMayEnd(strategy);
         }
 
-        return new(source, settings, settings.StopHostWhenDowned ? Recovery.NewProcess : Recovery.None) { Place = place, List = places.List };
+        var recovery = settings.StopHostWhenDowned ? Recovery.NewProcess : Recovery.None;
+        return new(source, settings, recovery) { Place = place, List = places.List };
     }
 
     // Lets the sessions of a lone node survive while its developer restarts the application. The process may be killed as soon as a request is

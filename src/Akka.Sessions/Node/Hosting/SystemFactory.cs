@@ -19,7 +19,8 @@ internal static class SystemFactory
     /// <param name="overrides">HOCON that wins over the configuration, after that has been checked.</param>
     /// <exception cref="SessionSettingsException">The system can't start with that configuration, or no cluster would let it
     /// in.</exception>
-    public static ActorSystem Create(string name, Config config, ILoggerFactory loggers, string portSetting = PortKey, string? overrides = null)
+    public static ActorSystem Create(
+        string name, Config config, ILoggerFactory loggers, string portSetting = PortKey, string? overrides = null)
     {
         if (JoinRequirements.Unmet(name, config).FirstOrDefault() is { } unmet) throw new SessionSettingsException(unmet);
         if (overrides is not null) config = ConfigurationFactory.ParseString(overrides).WithFallback(config);

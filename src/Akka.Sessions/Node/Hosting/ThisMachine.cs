@@ -27,7 +27,8 @@ internal sealed record ThisMachine(string Name, IReadOnlySet<IPAddress> Addresse
     /// <param name="given">The family in which Akka.NET looks up names, if the application has set it.</param>
     public async Task<FoundNodes> FindAsync(IReadOnlyList<NodeAddress> list, AddressFamily? given = null)
     {
-        var resolved = await Task.WhenAll(list.Select(async node => IPAddress.TryParse(node.Host, out var ip) ? [ip] : await ResolveAsync(node.Host)));
+        var resolved =
+            await Task.WhenAll(list.Select(async node => IPAddress.TryParse(node.Host, out var ip) ? [ip] : await ResolveAsync(node.Host)));
         var needed = FamilyOf([.. resolved.Where((_, index) => !list[index].IsIp)]);
         var (family, isOnly) = (given ?? needed, list.Count == 1);
         // Akka.NET never looks up the only name of a list, because its nodes are known by their IP addresses.
@@ -79,14 +80,15 @@ internal sealed record ThisMachine(string Name, IReadOnlySet<IPAddress> Addresse
         }
     }
 
-    // Akka.NET looks up all names in one family, which is IPv4 unless it is told otherwise. A machine knows more addresses for its own name than
-    // the others do, so an IPv4 address of that name proves nothing.
+    // Akka.NET looks up all names in one family, which is IPv4 unless it is told otherwise. A machine knows more addresses for its own name
+    // than the others do, so an IPv4 address of that name proves nothing.
     private AddressFamily FamilyOf(IPAddress[][] names)
     {
         var others = names.Where(addresses => !addresses.Any(IsOurs)).ToArray();
         if (others.Any(addresses => AreAll(addresses, Version4))) return Version4;
         IPAddress[] routable = [.. Addresses.Where(address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal)];
-        return names.Any(addresses => AreAll(addresses, Version6)) || (others.Length > 0 && AreAll(routable, Version6)) ? Version6 : Version4;
+        return names.Any(addresses => AreAll(addresses, Version6)) || (others.Length > 0 && AreAll(routable, Version6))
+            ? Version6 : Version4;
     }
 
     private static bool AreAll(IPAddress[] addresses, AddressFamily family) =>
@@ -108,7 +110,8 @@ internal sealed record ThisMachine(string Name, IReadOnlySet<IPAddress> Addresse
         IPAddress?[] sources = own.Length > 1 ? [.. others.Select(SourceFor)] : [];
         own = [.. own.OrderByDescending(address => sources.Count(address.Equals))];
         // Some systems know their own name by the addresses of all their networks. The others know one.
-        if (!node.IsIp && reached.Length > (isOnly ? 0 : 1) && (isOnly || !reached.All(Addresses.Contains))) return FoundNodes.Behind(node, reached, own);
+        if (!node.IsIp && reached.Length > (isOnly ? 0 : 1) && (isOnly || !reached.All(Addresses.Contains)))
+            return FoundNodes.Behind(node, reached, own);
         if (own.Length == 0) return new([node], []);
         var isOuter = node.IsIp || !(IPAddress.IsLoopback(own[0]) || own[0].IsIPv6LinkLocal);
         var isCertain = TypedAddress.IsLoopback(node.Host) || (isOuter && (own.Length == 1 || sources.Contains(own[0])));

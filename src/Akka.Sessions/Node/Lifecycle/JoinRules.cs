@@ -27,14 +27,16 @@ internal sealed class JoinRules(KnownNodes nodes, TimeSpan begun, IReadOnlyList<
     /// <summary>Whether the cluster won't let this actor system in, for example because it has admitted and removed it unnoticed.</summary>
     public bool IsShutOut(TimeSpan now, bool isRestartCheap) =>
         nodes.At(nodes.Addresses, now).Any(node => node.Finding is Finding.Barred)
-        || (isRestartCheap && _asked is { } asked && now - asked.Since >= AdmissionTimeout && nodes.At(asked.Address, now).Card is not null);
+        || (isRestartCheap && _asked is { } asked && now - asked.Since >= AdmissionTimeout
+            && nodes.At(asked.Address, now).Card is not null);
 
     /// <summary>Returns what to do, if that has changed, and what this node waits for.</summary>
     public (NodeStep? Step, string? Awaited) Decide(TimeSpan now)
     {
         if (HasFounded) return default;
         var isMoving = destination.Count > 0 && now - begun < DestinationTimeout;
-        KnownNode[] members = [.. nodes.Ours(now).Where(node => node.Card!.Oldest is not null && (!isMoving || IsInDestination(node.Card)))];
+        KnownNode[] members =
+            [.. nodes.Ours(now).Where(node => node.Card!.Oldest is not null && (!isMoving || IsInDestination(node.Card)))];
         if (members.Length > 0) return JoinBestOf(members, now);
 
         KnownNode[] listed = [.. nodes.At(nodes.List.Addresses, now)];
@@ -53,7 +55,8 @@ internal sealed class JoinRules(KnownNodes nodes, TimeSpan begun, IReadOnlyList<
     {
         var oldest = members.MaxBy(node => ClusterRank.Of(node.Card!))!.Card!.Oldest;
         var latest = members.Where(node => node.Card!.Oldest == oldest).MaxBy(node => node.At)!;
-        var asked = Array.Find(members, node => node.Address == _asked?.Address && node.Card!.Oldest == oldest && latest.At - node.At < Turn);
+        var asked =
+            Array.Find(members, node => node.Address == _asked?.Address && node.Card!.Oldest == oldest && latest.At - node.At < Turn);
         // If this node joined, the cluster would soon remove it or the member that it can't reach.
         if (nodes.At(latest.Card!.Reachable, now).FirstOrDefault(node => node.Finding is Finding.NoAnswer or Finding.Slow) is { } silent)
             return (asked is null ? Ask(null, now) : null, $"the node at {silent.Place}, which is in the cluster, has not answered yet");
@@ -72,7 +75,8 @@ internal sealed class JoinRules(KnownNodes nodes, TimeSpan begun, IReadOnlyList<
         if (nodes.List.MayGrow && now - begun < LifecycleTimeouts.Closed) return "the list may soon lead to more nodes";
         // A node without cards may be in a cluster, and then it soon lets this node in.
         var unknown = Array.Find(listed, node =>
-            (node.Finding is Finding.WithoutCard || nodes.PresenceOf(node, now) is Presence.Unknown) && now - begun < nodes.TimeoutFor(node, now));
+            (node.Finding is Finding.WithoutCard || nodes.PresenceOf(node, now) is Presence.Unknown)
+                && now - begun < nodes.TimeoutFor(node, now));
         return unknown is null ? null : ReadinessRules.Describe(Array.Find(listed, ReadinessRules.HasSessionsOutOfReach) ?? unknown);
     }
 

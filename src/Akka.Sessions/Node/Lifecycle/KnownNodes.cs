@@ -104,7 +104,8 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
         // If an earlier release asks a node with another name, it leaves out its sessions.
         if (name == Self.Member.Address || (finding is Finding.OtherName && card.IsQuestion)) return;
         if (finding is not Finding.Ours) _memberAt.Remove(name);
-        Note(_answers, name, new(name, finding, now, now) { Card = finding is Finding.Ours ? card : null, HasSessions = card.Sessions > 0 });
+        var ours = finding is Finding.Ours ? card : null;
+        Note(_answers, name, new(name, finding, now, now) { Card = ours, HasSessions = card.Sessions > 0 });
     }
 
     /// <summary>Called when an actor system has answered, but not yet with a card.</summary>
@@ -121,8 +122,11 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
     public string NameOf(string address) => _probes.GetValueOrDefault(address)?.Address ?? address;
 
     /// <summary>Returns the position of a node in the list; null if the list doesn't lead to it.</summary>
-    public int? PositionOf(string name) =>
-        List.Addresses.TakeWhile(address => NameOf(address) != name).Count() is var position && position < List.Addresses.Count ? position : null;
+    public int? PositionOf(string name)
+    {
+        var position = List.Addresses.TakeWhile(address => NameOf(address) != name).Count();
+        return position < List.Addresses.Count ? position : null;
+    }
 
     public bool IsOfOtherSystem(string name) => ListedNodes.SystemOf(name) != ListedNodes.SystemOf(Self.Member.Address);
 
@@ -154,7 +158,8 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
         if (node.Finding is not Finding.NoAnswer) return node.Finding is Finding.Slow or Finding.Closed ? timeouts.Long : timeouts.Short;
         // If half of the nodes are silent, they may be serving together, and this node is the one that is cut off.
         KnownNode[] others = [.. At(List.Addresses, now)];
-        return others.Count(other => other.Finding is Finding.NoAnswer or Finding.Slow) * 2 > others.Length ? timeouts.Long : timeouts.Short;
+        var silent = others.Count(other => other.Finding is Finding.NoAnswer or Finding.Slow);
+        return silent * 2 > others.Length ? timeouts.Long : timeouts.Short;
     }
 
     /// <summary>The nodes that belong with this one, and have answered lately.</summary>

@@ -133,7 +133,8 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
     {
         _nextAsk = default;
         if (removed.PreviousStatus is MemberStatus.Exiting) life.Nodes.OnLeft(removed.Member.Address.ToString());
-        else if (removed.PreviousStatus is MemberStatus.Down && HoldsSessions(removed.Member)) life.OnRemoved(removed.Member.Address.ToString());
+        else if (removed.PreviousStatus is MemberStatus.Down && HoldsSessions(removed.Member))
+            life.OnRemoved(removed.Member.Address.ToString());
     }
 
     // Nodes that wait for this one needn't wait until they ask again.
@@ -179,13 +180,15 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
     // Akka.NET has no exception type for this.
     private static bool IsBarred(Exception? cause)
     {
-        while (cause is not null && !cause.Message.Contains("quarantined", StringComparison.OrdinalIgnoreCase)) cause = cause.InnerException;
+        while (cause is not null && !cause.Message.Contains("quarantined", StringComparison.OrdinalIgnoreCase))
+            cause = cause.InnerException;
         return cause is not null;
     }
 
     private static PortProbe ProbeOf(ActorSystem system, TimeProvider clock) => new(
         Cluster.Cluster.Get(system).SelfAddress,
-        system.Settings.Config.GetBoolean($"{SystemRequirements.Transport}.dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork,
+        system.Settings.Config.GetBoolean($"{SystemRequirements.Transport}.dns-use-ipv6")
+            ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork,
         clock,
         Dns.GetHostAddressesAsync);
 

@@ -136,7 +136,9 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
         return card.IsQuestion ? CardFor(card.Member.Address, here, now) : null;
     }
 
-    /// <summary>Returns the addresses to ask. Until this node is ready, it also asks the members, or those of the cluster to join.</summary>
+    /// <summary>
+    /// Returns the addresses to ask. Until this node is ready, it also asks the members, or those of the cluster to join.
+    /// </summary>
     public IEnumerable<string> AddressesToAsk(OwnCluster here, TimeSpan now)
     {
         var outside = Nodes.Addresses.Where(address => !here.Addresses.Contains(Nodes.NameOf(address)));

@@ -33,7 +33,8 @@ internal sealed class ReadinessRules(KnownNodes nodes, LifecycleTimeouts timeout
     };
 
     /// <summary>Whether a node has sessions that it can't hand over until somebody changes the configuration.</summary>
-    public static bool HasSessionsOutOfReach(KnownNode node) => node is { Finding: Finding.OtherName or Finding.Unconfirmed, HasSessions: true };
+    public static bool HasSessionsOutOfReach(KnownNode node) =>
+        node is { Finding: Finding.OtherName or Finding.Unconfirmed, HasSessions: true };
 
     public Absences AbsencesOf(OwnCluster here, bool hasBeenReady, TimeSpan now)
     {
@@ -57,7 +58,8 @@ internal sealed class ReadinessRules(KnownNodes nodes, LifecycleTimeouts timeout
         card.IsOfApplicationOf(nodes.Self) && (card.IsReady || card is { Evidence: null, Sessions: > 0, IsBringing: false });
 
     private bool IsMissing(KnownNode node, TimeSpan now) =>
-        node.Finding is not Finding.Closed && now - node.Since >= Moment && (node.HasSessions || nodes.PresenceOf(node, now) is Presence.Unknown);
+        node.Finding is not Finding.Closed && now - node.Since >= Moment
+            && (node.HasSessions || nodes.PresenceOf(node, now) is Presence.Unknown);
 
     private bool MayHaveSessions(KnownNode node, TimeSpan now) => node.Finding switch
     {

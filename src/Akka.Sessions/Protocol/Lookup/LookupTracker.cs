@@ -100,7 +100,8 @@ internal sealed class LookupTracker(
     public void OnStandstill(TimeSpan pause, DateTimeOffset now)
     {
         _wakingUntil = now + limits.LongestWait;
-        foreach (var search in _open.Values) (search.Since, search.RepeatedAt) = (now - search.Since > pause ? search.Since + pause : now, now);
+        foreach (var search in _open.Values)
+            (search.Since, search.RepeatedAt) = (now - search.Since > pause ? search.Since + pause : now, now);
     }
 
     public IReadOnlyList<Search> OnTime(DateTimeOffset now)
