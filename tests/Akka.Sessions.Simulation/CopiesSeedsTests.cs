@@ -15,6 +15,8 @@ public sealed class CopiesSeedsTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(96)] // after lost batches, a session was taken for whole in a bucket that the member was still getting
+    [InlineData(410)] // a late write under a former id passed while the member looked for the new id
+    [InlineData(649)] // the same
     [InlineData(200084)] // a member that had arrived while a commit waited was not named as lacking it
     [InlineData(300470)] // a browser got no token for a commit that waited for nobody
     [InlineData(301385)] // a session was compared under its old id alone, though it had got another one meanwhile

@@ -17,6 +17,7 @@ internal sealed class LookupTracker(
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(20);
 
     private readonly Dictionary<SessionId, Search> _open = [];
+    private readonly int[] _openByBucket = new int[Buckets.Count];
     private readonly UnknownIds _unknown = new(limits.Remembered, limits.RememberedFor);
     private readonly TokenBucket _rate = new(limits.PerSecond, limits.Burst);
 
@@ -31,7 +32,8 @@ internal sealed class LookupTracker(
     /// <summary>The number of ids that were not looked for because there were too many.</summary>
     public long NotAsked { get; private set; }
 
-    public bool IsOpen(SessionId id) => _open.ContainsKey(id);
+    /// <summary>Whether a search may find this session. It may be for a later id of the session, which is in the same bucket.</summary>
+    public bool MayFind(SessionId id) => _open.Count > 0 && _openByBucket[Buckets.Of(id)] > 0;
 
     /// <param name="id">The id, which is not here.</param>
     /// <param name="waiter">Gets the result.</param>
@@ -50,6 +52,7 @@ internal sealed class LookupTracker(
             search = new(id, candidates, now);
             if (!TryAsk(search, now)) return candidates.NotFound(candidates.OutOfReach is [] && hasEverything);
             _open[id] = search;
+            _openByBucket[Buckets.Of(id)]++;
         }
 
         if (search.Waiters.Count >= limits.Waiters) return SearchResult.Unanswered;
@@ -158,7 +161,7 @@ internal sealed class LookupTracker(
 
     private Search Close(Search search)
     {
-        _open.Remove(search.Id);
+        if (_open.Remove(search.Id)) _openByBucket[Buckets.Of(search.Id)]--;
         if (search.IsCounted) _asking--;
         return search;
     }

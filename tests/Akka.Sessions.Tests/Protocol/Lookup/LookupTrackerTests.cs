@@ -99,6 +99,18 @@ public sealed class LookupTrackerTests
     }
 
     [Fact]
+    public void A_search_needs_the_late_writes_under_a_former_id_of_its_session()
+    {
+        var former = Buckets.NewIdBeside(Id, SessionId.MaxBits);
+
+        Begin(Id, View(B));
+        Assert.True(_lookups.MayFind(former));
+
+        _lookups.OnTime(After(60_000));
+        Assert.False(_lookups.MayFind(former));
+    }
+
+    [Fact]
     public void A_standstill_does_not_count_and_then_members_out_of_reach_get_as_long_as_others()
     {
         Begin(Id, View(B));
