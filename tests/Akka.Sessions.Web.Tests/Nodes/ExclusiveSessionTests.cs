@@ -80,6 +80,8 @@ public sealed class ExclusiveSessionTests
             refused.Add($"{number} at node {node} with {answer.Status}");
             Assert.True(attempt < 20, $"Increment {number} was answered with {answer.Status} again and again.");
             await Task.Delay(answer.Headers.RetryAfter?.Delta ?? TimeSpan.FromMilliseconds(100));
+            // The lease of the killed node ends only when the cluster has removed that node.
+            if (isKilled.IsCompleted) await Eventually.TrueAsync(() => cluster.Nodes[node % 2].Manager.Status.Members.Count == 2);
         }
     }
 
