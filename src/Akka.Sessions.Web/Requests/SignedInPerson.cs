@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
+using Akka.Sessions.Model;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Http;
@@ -15,7 +16,7 @@ namespace Akka.Sessions.Web.Requests;
 /// </summary>
 internal sealed class SignedInPerson
 {
-    public const string ScopeName = "authentication";
+    public const string ScopeName = ReservedNames.AuthenticationScope;
 
     private const string Name = "person";
 
@@ -75,7 +76,7 @@ internal sealed class SignedInPerson
         if (TrySet(session, Name, person.Hash)) TrySet(session, OwnPrefix + Convert.ToHexStringLower(own, 0, 12), person.Hash);
     }
 
-    /// <returns>False if the session is full, or the name is not allowed.</returns>
+    /// <returns>False if the attribute would exceed a limit of the session.</returns>
     public static bool TrySet(IReplicatedSession session, string name, byte[] value)
     {
         try

@@ -5,8 +5,13 @@ internal static class ReservedNames
 {
     public const string Prefix = "akka.";
 
+    /// <summary>The scope in which the web side stores tickets, and notes whose a session is.</summary>
+    public const string AuthenticationScope = "authentication";
+
     private const string ScopePrefix = Prefix + "scope.";
     private const char ScopeEnd = '/';
+
+    public static readonly string AuthenticationPrefix = PrefixOf(AuthenticationScope);
 
     public static bool IsReserved(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 

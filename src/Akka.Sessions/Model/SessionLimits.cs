@@ -61,7 +61,8 @@ internal sealed record SessionLimits
             throw new SessionLimitException($"The attribute name '{Printable(name)}' contains half a surrogate pair.");
         if (ReservedNames.IsReserved(name))
             throw new SessionLimitException($"The attribute name '{name}' is reserved, like all that begin with '{ReservedNames.Prefix}'.");
-        if (NameFilter is { } filter && !IsMatch(filter, name))
+        // The filter is for the application's names. It can't know those that the library writes at a sign-in.
+        if (NameFilter is { } filter && prefix != ReservedNames.AuthenticationPrefix && !IsMatch(filter, name))
             throw new SessionLimitException($"The attribute name '{name}' is refused: it does not match {NameFilterKey}.", NameFilterKey);
         if (bytes > AttributeBytes)
             throw TooBig($"Attribute '{name}' has {bytes} bytes", AttributeBytes, AttributeBytesKey, MostAttributeBytes);

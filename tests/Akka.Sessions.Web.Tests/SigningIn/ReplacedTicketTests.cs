@@ -110,10 +110,14 @@ public sealed class ReplacedTicketTests : IDisposable
         Assert.Equal(Door.Nobody, (await browser.GetAsync("/who")).Text);
     }
 
-    [Fact]
-    public async Task Whoever_signs_out_after_a_double_click_is_not_signed_in_by_the_slower_response()
+    [Theory]
+    [InlineData("off")]
+    [InlineData("cart")]
+    // With release 4ea4c03, the filter has to allow the attributes of a ticket.
+    [InlineData("cart|ticket|times|retired|former")]
+    public async Task Whoever_signs_out_after_a_double_click_is_not_signed_in_by_the_slower_response(string nameFilter)
     {
-        await using var cluster = await StartAsync(1);
+        await using var cluster = await StartAsync(1, $"akka.sessions.attribute-name-filter = \"{nameFilter}\"");
         var browser = cluster.Visit();
         await browser.GetAsync("/login");
         var slower = await browser.LoseAsync("/save");
@@ -125,8 +129,11 @@ public sealed class ReplacedTicketTests : IDisposable
         Assert.Equal(Door.Nobody, (await browser.GetAsync("/who")).Text);
     }
 
-    private Task<WebCluster> StartAsync(int nodes) => WebCluster.StartAsync(
-        nodes, ServeAsync, services: services => Door.AddTo(services, _keys.Folder, tickets => tickets.CommitLevel = CommitLevel.All));
+    private Task<WebCluster> StartAsync(int nodes, string hocon = "") => WebCluster.StartAsync(
+        nodes,
+        ServeAsync,
+        services: services => Door.AddTo(services, _keys.Folder, tickets => tickets.CommitLevel = CommitLevel.All),
+        hocon: hocon);
 
     private async Task ServeAsync(HttpContext http)
     {
