@@ -72,7 +72,10 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
         var (token, underWay, copy) = _sent.Note(id, commit);
         var at = carried?.IndexOf(token.Incarnation) ?? -1;
         if (at < 0 && carried?.Tokens is { Count: TokensOfRequest.MaxTokens } kept)
-            Delete(context, TokensOfRequest.NameOf(_name, kept[0].Incarnation));
+        {
+            foreach (var oldest in carried.NamesOf(kept[0].Incarnation)) Delete(context, oldest);
+        }
+
         var attributes = Attributes(context);
         attributes.MaxAge = options.TokenLifetime;
         var (name, number) = (TokensOfRequest.NameOf(_name, token.Incarnation), token.Number.ToString(CultureInfo.InvariantCulture));

@@ -15,7 +15,7 @@ internal sealed class TokensOfRequest(string sessionCookie)
     private const int HexDigits = 8;
 
     private readonly List<SessionToken> _tokens = new(1);
-    private List<(string Name, SessionToken Token)>? _copies;
+    private List<(string Name, int Incarnation)>? _copies;
     private List<string>? _garbage;
 
     /// <summary>The latest valid token of each origin.</summary>
@@ -43,12 +43,12 @@ internal sealed class TokensOfRequest(string sessionCookie)
     public void Deny(IReadOnlyList<SessionToken> denied)
     {
         if (denied.Count == 0) return;
-        foreach (var token in denied.ToArray().Where(_tokens.Remove))
-        {
-            (_garbage ??= []).Add(NameOf(sessionCookie, token.Incarnation));
-            _garbage.AddRange(_copies?.Where(copy => copy.Token == token).Select(copy => copy.Name) ?? []);
-        }
+        foreach (var token in denied.ToArray().Where(_tokens.Remove)) (_garbage ??= []).AddRange(NamesOf(token.Incarnation));
     }
+
+    /// <summary>Returns the names of all cookies of an origin. A copy that stayed would count as its token.</summary>
+    public IEnumerable<string> NamesOf(int incarnation) =>
+        (_copies ?? []).Where(copy => copy.Incarnation == incarnation).Select(copy => copy.Name).Prepend(NameOf(sessionCookie, incarnation));
 
     public int IndexOf(int incarnation)
     {
@@ -65,7 +65,7 @@ internal sealed class TokensOfRequest(string sessionCookie)
         if (!isNumber || (at < 0 && _tokens.Count == MaxTokens)) (_garbage ??= []).Add(name);
         else if (at < 0) _tokens.Add(token);
         else if (number > _tokens[at].Number) _tokens[at] = token;
-        if (isNumber && name.Length > sessionCookie.Length + 1 + HexDigits) (_copies ??= []).Add((name, token));
+        if (isNumber && name.Length > sessionCookie.Length + 1 + HexDigits) (_copies ??= []).Add((name, incarnation));
     }
 
     private static int? IncarnationOf(string name, string sessionCookie)

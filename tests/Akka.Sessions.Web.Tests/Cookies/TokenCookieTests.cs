@@ -154,6 +154,23 @@ public sealed class TokenCookieTests
     }
 
     [Fact]
+    public async Task A_token_that_makes_room_for_another_one_is_deleted_with_its_copies()
+    {
+        await using var app = await WebApp.ServingAsync(Write);
+        var browser = app.Visit();
+        await browser.GetAsync();
+        for (var origin = 1; origin <= 8; origin++)
+            browser.With($".Akka.Session.0000000{origin}", "5").With($".Akka.Session.0000000{origin}-1", "5");
+        app.Manager.OtherIsBehind = true;
+
+        await browser.GetAsync();
+
+        Assert.Equal(8, browser.TokenCookies.Select(name => name.Split('-')[0]).Distinct().Count());
+        await browser.GetAsync("/read");
+        Assert.Contains(new SessionToken(0xaa, 2), app.Manager.Searches.Last().Tokens);
+    }
+
+    [Fact]
     public async Task A_token_that_its_origin_denies_is_deleted_and_no_other()
     {
         await using var app = await WebApp.ServingAsync(Write);
