@@ -6,7 +6,7 @@ namespace Akka.Sessions.Web;
 internal static partial class Log
 {
     /// <summary>The events that one fault of the cluster causes in every request. Their repeats are counted.</summary>
-    public static readonly int[] OfEveryRequest = [4001, 4003, 4004, 4005, 4006, 4009, 4010, 4040, 4041];
+    public static readonly int[] OfEveryRequest = [4001, 4003, 4004, 4005, 4006, 4009, 4010, 4038, 4040, 4041];
 
     [LoggerMessage(4000, LogLevel.Debug, "A session cookie without a valid session id was ignored ({Length} characters)")]
     public static partial void CookieRefused(this ILogger log, int length);
@@ -48,6 +48,9 @@ internal static partial class Log
     [LoggerMessage(4009, LogLevel.Error,
         "Changes to session {Session} are lost, because this node has left the cluster and stores nothing any more")]
     public static partial void NodeStopped(this ILogger log, string session);
+
+    [LoggerMessage(4038, LogLevel.Warning, "A request could not write to session {Session}. {Reason}")]
+    public static partial void NotWritten(this ILogger log, string session, string reason);
 
     [LoggerMessage(4010, LogLevel.Warning, "A request to an exclusive endpoint got a 503, and the endpoint did not run. {Reason}")]
     public static partial void ExclusiveRefused(this ILogger log, string reason);

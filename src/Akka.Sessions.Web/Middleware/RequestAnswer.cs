@@ -114,8 +114,14 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
         {
             await next(context);
         }
-        catch (Exception missed) when (MayRefuse && missed is MissedCommitException or SessionUnansweredException)
+        catch (MissedCommitException) when (MayRefuse)
         {
+            Refuse();
+            return;
+        }
+        catch (SessionUnansweredException unanswered) when (MayRefuse)
+        {
+            sessions.Log.NotWritten(session.Session.Id, unanswered.Message);
             Refuse();
             return;
         }

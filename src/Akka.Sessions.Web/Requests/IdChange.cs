@@ -57,6 +57,8 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
         catch (Exception refused)
             when (refused is SessionsStoppedException or SessionEndedException or SessionLimitException or SessionUnansweredException)
         {
+            // An end is no fault, because a parallel request of the browser may have done the same a moment ago.
+            if (refused is not SessionEndedException) sessions.Log.NotWritten($"{Binding.Chosen.Id}", refused.Message);
             // The cookies stay, so the next request tries again.
             if (standIn is not null) Binding = Binding.StandInKept();
         }

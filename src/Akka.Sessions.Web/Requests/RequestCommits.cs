@@ -44,6 +44,7 @@ internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy po
         }
         catch (SessionUnansweredException unanswered) when (policy is not MissedCommitPolicy.Log)
         {
+            sessions.Log.NotWritten(session.Id.ToString(), unanswered.Message);
             return Miss(unanswered);
         }
         catch (SessionLimitException over)

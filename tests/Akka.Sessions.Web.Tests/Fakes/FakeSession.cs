@@ -75,6 +75,7 @@ internal sealed class FakeSession(FakeSessionManager manager, SessionId id, Fake
         if (!HasChanges) return new(level ?? CommitLevel.None, true, [], [], null);
         if (manager.Ended.TryGetValue(Id, out var reason)) throw Refused(new SessionEndedException(reason));
         if (manager.IsStopped) throw Refused(new SessionsStoppedException("This node has left."));
+        if (manager.IsUnanswered && !IsNew) throw new SessionUnansweredException();
         if (manager.IsOverLimit) throw Refused(new SessionLimitException("2 bytes; at most 1 (akka.sessions.max-session-size)."));
         if (IsNew && !manager.HasRoom) throw new TooManySessionsException("No memory.") { IsForMemory = true };
         if (!manager.HasRoom) throw Refused(new SessionLimitException("No memory.", "akka.sessions.max-memory"));

@@ -50,6 +50,9 @@ internal class FakeSessionManager : ISessionManager
     /// <summary>Nothing can be committed any more.</summary>
     public bool IsStopped { get; set; }
 
+    /// <summary>A session that was found is gone from this node when it is committed, and no node that has it answers.</summary>
+    public bool IsUnanswered { get; set; }
+
     public int MaxAttributeSize { get; set; } = int.MaxValue;
 
     /// <summary>Commits wait for it.</summary>

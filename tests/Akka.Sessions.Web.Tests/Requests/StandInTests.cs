@@ -7,6 +7,7 @@ namespace Akka.Sessions.Web.Tests.Requests;
 public sealed class StandInTests
 {
     private const string Next = $"{AkkaSessionsOptions.DefaultCookieName}.next";
+    private const string NotWritten = "A request could not write to session";
 
     [Theory]
     [InlineData(MissedCommitPolicy.Log)]
@@ -116,10 +117,43 @@ public sealed class StandInTests
         Assert.Equal(" ", (await browser.GetAsync()).Text);
     }
 
+    [Theory]
+    [InlineData("/?cart=new")]
+    [InlineData("/commit?cart=new")]
+    public async Task A_503_because_no_node_with_the_session_answers_is_logged(string path)
+    {
+        await using var app = await WebApp.ServingAsync(
+            ServeAsync, options => options.OnMissedCommit = MissedCommitPolicy.ServiceUnavailable);
+        var browser = app.Visit();
+        await browser.GetAsync("/?cart=old");
+        app.Manager.IsUnanswered = true;
+
+        Assert.Equal(503, (await browser.GetAsync(path)).Status);
+        Assert.Contains(app.Log, line => line.Contains(NotWritten, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_stand_in_that_cannot_be_moved_is_logged_and_moved_by_a_later_request()
+    {
+        await using var app = await WebApp.ServingAsync(ServeAsync);
+        app.Manager.IsCertain = false;
+        var former = SessionId.New();
+        var browser = app.Visit().WithSession(former);
+        await browser.GetAsync("/?note=new");
+        (app.Manager.Stored[former], app.Manager.IsOverLimit) = (new(app.Manager.Now), true);
+
+        Assert.Equal(" ", (await browser.GetAsync()).Text);
+        Assert.Single(app.Log, line => line.Contains(NotWritten, StringComparison.Ordinal));
+
+        app.Manager.IsOverLimit = false;
+        Assert.Equal(" new", (await browser.GetAsync()).Text);
+    }
+
     private static async Task ServeAsync(HttpContext http)
     {
         if (http.Request.Path == "/rotate") await http.GetReplicatedSession().RotateIdAsync();
         foreach (var (name, value) in http.Request.Query) http.Session.SetString(name, value!);
+        if (http.Request.Path == "/commit") await http.GetReplicatedSession().CommitAsync();
         await http.Response.WriteAsync($"{http.Session.GetString("cart")} {http.Session.GetString("note")}");
     }
 }
