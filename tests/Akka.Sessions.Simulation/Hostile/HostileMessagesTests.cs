@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Sessions.Simulation.Judge;
 using Akka.Sessions.Simulation.Play;
 using Akka.Sessions.Simulation.World;
@@ -24,8 +23,8 @@ public sealed class HostileMessagesTests(ITestOutputHelper output)
     [Fact]
     public void Whatever_a_member_sends_the_others_live_on_with_what_they_hold()
     {
-        var seed = Setting("HOSTILE_SEED", 1);
-        var messages = Setting("HOSTILE_MESSAGES", 100_000);
+        var seed = SeedRun.Setting("HOSTILE_SEED", 1);
+        var messages = SeedRun.Setting("HOSTILE_MESSAGES", 100_000);
         output.WriteLine($"HOSTILE_SEED={seed}");
         // Runners show the output of failed tests only: this is shown by whoever runs them all.
         File.WriteAllText(Path.Combine(AppContext.BaseDirectory, "hostile.txt"), $"HOSTILE_SEED={seed}\n");
@@ -141,12 +140,4 @@ public sealed class HostileMessagesTests(ITestOutputHelper output)
         || error.Contains("shares no sessions with", StringComparison.Ordinal)
         || error.Contains($" of {new StreamId(turned.Id.Incarnation)} and does not show", StringComparison.Ordinal)
         || LyingPieces.MadeUp.Any(id => error.Contains($"and does not show {id} ", StringComparison.Ordinal));
-
-    private static int Setting(string name, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var value) ? value : otherwise;
-
-    private static void Require([System.Diagnostics.CodeAnalysis.DoesNotReturnIf(false)] bool holds, string broken)
-    {
-        if (!holds) throw new BrokenPromiseException(broken);
-    }
 }

@@ -168,9 +168,4 @@ internal sealed class FinalJudge(SimulatedWorld world)
         + $"{string.Join(", ", commit.Holders.Where(holder => holder.Survives()).Select(Name).Distinct(StringComparer.Ordinal))},";
 
     private string Name(SimulatedMember member) => world.NameOf(member.Id);
-
-    private static void Require([System.Diagnostics.CodeAnalysis.DoesNotReturnIf(false)] bool holds, string broken)
-    {
-        if (!holds) throw new BrokenPromiseException(broken);
-    }
 }

@@ -131,11 +131,6 @@ internal sealed class LeasePlay
     // One that was removed while it lives goes on with what it had until it knows: no majority acknowledges what it writes.
     private bool IsMember(SimulatedMember member) => member.IsAlive && _world.Cluster.IsMember(member.Id);
 
-    private static void Require([System.Diagnostics.CodeAnalysis.DoesNotReturnIf(false)] bool holds, string broken)
-    {
-        if (!holds) throw new BrokenPromiseException(broken);
-    }
-
     private sealed class Wish : ILeaseWaiter
     {
         public bool IsAnswered { get; private set; }

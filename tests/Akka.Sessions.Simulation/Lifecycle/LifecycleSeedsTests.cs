@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using Akka.Sessions.Simulation.Judge;
 using Xunit.Abstractions;
 
@@ -24,7 +23,7 @@ public sealed class LifecycleSeedsTests(ITestOutputHelper output)
         world.RunFor(TimeSpan.FromMinutes(2));
         world.RequirePeace();
 
-        PlayedWorld.Require(world.Foundings == 1, $"{world.Foundings} clusters were founded");
+        Require(world.Foundings == 1, $"{world.Foundings} clusters were founded");
     });
 
     [Fact]
@@ -87,7 +86,7 @@ public sealed class LifecycleSeedsTests(ITestOutputHelper output)
         world.RunFor(TimeSpan.FromSeconds(20) + world.Soon(400));
         world.RequirePeace();
 
-        PlayedWorld.Require(world.Restarts == 1, $"nodes were removed {world.Restarts} times");
+        Require(world.Restarts == 1, $"nodes were removed {world.Restarts} times");
     });
 
     private static Customer WithServers(int count)
@@ -135,7 +134,7 @@ public sealed class LifecycleSeedsTests(ITestOutputHelper output)
     // Returns how often a node has moved.
     private int Play(Action<PlayedWorld> history)
     {
-        var (count, first) = (Setting("LIFECYCLE_SEEDS", 100), Setting("LIFECYCLE_FIRST", 1));
+        var (count, first) = (SeedRun.Setting("LIFECYCLE_SEEDS", 100), SeedRun.Setting("LIFECYCLE_FIRST", 1));
         var failures = new ConcurrentBag<string>();
         var moves = 0;
         Parallel.For(first, first + count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
@@ -156,7 +155,4 @@ public sealed class LifecycleSeedsTests(ITestOutputHelper output)
         Assert.True(failures.IsEmpty, $"{failures.Count} failed:\n" + string.Join('\n', failures.Order(StringComparer.Ordinal).Take(10)));
         return moves;
     }
-
-    private static int Setting(string name, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var value) ? value : otherwise;
 }

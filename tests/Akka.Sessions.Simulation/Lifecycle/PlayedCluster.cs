@@ -20,7 +20,7 @@ internal sealed class PlayedCluster(PlayedWorld world, params IEnumerable<Played
     public void Admit(PlayedLife life)
     {
         if (Members.Contains(life)) return;
-        PlayedWorld.Require(Members.TrueForAll(member => member.Node.Customer == life.Node.Customer), "two customers are in one cluster");
+        Require(Members.TrueForAll(member => member.Node.Customer == life.Node.Customer), "two customers are in one cluster");
         Members.RemoveAll(member => member.Id.Address == life.Id.Address);
         Members.Add(life);
     }

@@ -162,10 +162,10 @@ internal sealed class PlayedLife(PlayedWorld world, PlayedNode node, MemberId id
         var (isFirst, missing) = (!Cluster!.Members.Exists(member => member.IsReady), Lifecycle.Absences.Missing);
         var others = world.Running.Where(other => other != node && other.Customer == node.Customer && node.List.Addresses.Contains(other.Address));
         var lacked = others.FirstOrDefault(other => other.Sessions.Any(made => made < _begun && !node.Sessions.Contains(made)));
-        PlayedWorld.Require(
+        Require(
             !isFirst || lacked is null || (missing.Count > 0 && world.Now - _begun >= TimeSpan.FromSeconds(30)),
             $"at {world.Now}, {id} is ready without the sessions of {lacked?.Address}");
-        PlayedWorld.Require(
+        Require(
             Cluster.Members.Count > 1 || Lifecycle.Nodes.List.Addresses.Count == 1 || missing.Count > 0, $"{id} is plainly healthy alone");
         IsReady = true;
         Serve();

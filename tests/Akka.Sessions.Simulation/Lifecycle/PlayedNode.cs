@@ -75,7 +75,7 @@ internal sealed class PlayedNode(PlayedWorld world, Customer customer, string ad
                 world.After(delay + StartTime, Start);
                 break;
             default:
-                PlayedWorld.Require(step is null, $"{address} has decided on {step}");
+                Require(step is null, $"{address} has decided on {step}");
                 break;
         }
     }

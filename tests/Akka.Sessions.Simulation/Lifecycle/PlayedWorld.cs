@@ -1,4 +1,3 @@
-using Akka.Sessions.Simulation.Judge;
 using Akka.Sessions.Simulation.World;
 
 namespace Akka.Sessions.Simulation.Lifecycle;
@@ -41,12 +40,6 @@ internal sealed class PlayedWorld
     public IEnumerable<PlayedNode> Running => _nodes.Values.Where(node => !node.IsKilled);
 
     public static string AddressOf(int machine) => $"akka.tcp://shop@10.0.0.{machine}:4053";
-
-    /// <exception cref="BrokenPromiseException">It doesn't hold.</exception>
-    public static void Require(bool holds, string broken)
-    {
-        if (!holds) throw new BrokenPromiseException(broken);
-    }
 
     public int NextIncarnation() => ++_incarnations;
 

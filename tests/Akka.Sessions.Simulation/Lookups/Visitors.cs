@@ -1,4 +1,3 @@
-using Akka.Sessions.Simulation.Judge;
 using Akka.Sessions.Simulation.Play;
 using Akka.Sessions.Simulation.World;
 
@@ -99,11 +98,6 @@ internal sealed class Visitors(SimulatedWorld world)
     }
 
     public void Run(TimeSpan time) => world.Time.RunUntil(world.Time.Now + time);
-
-    public static void Require(bool holds, string broken)
-    {
-        if (!holds) throw new BrokenPromiseException(broken);
-    }
 
     private static SessionHandle? Open(SimulatedMember member, SessionId id, bool isAll)
     {

@@ -37,6 +37,7 @@ public sealed class ExplorerTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"Tried {count} orders.");
+        Assert.InRange(count, 21_600, int.MaxValue);
     });
 
     private static Request Ann(Act act) => new(Trial.Ann, act);

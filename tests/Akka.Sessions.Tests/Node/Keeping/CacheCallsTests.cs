@@ -52,7 +52,7 @@ public sealed class CacheCallsTests
             _cache.Gate = gate.Task;
             answered.SetResult();
             // No time passes between an answer and the moment at which its caller gets it.
-            while (asked.Count(ask => ask.IsCompleted) < round * AtOnce) await Task.Yield();
+            await UntilAsync(() => asked.Count(ask => ask.IsCompleted) >= round * AtOnce, $"the answers of round {round}");
         }
 
         await Task.WhenAll(asked);
@@ -187,6 +187,13 @@ public sealed class CacheCallsTests
 
     private CacheLosses Losses(string context, MemberId self) => new(new(context, self, _calls));
 
+    private static async Task UntilAsync(Func<bool> holds, string awaited)
+    {
+        var deadline = Task.Delay(TimeSpan.FromMinutes(2));
+        while (!holds() && !deadline.IsCompleted) await Task.Yield();
+        Assert.True(holds(), $"Waited in vain for {awaited}.");
+    }
+
     private Task AskAsync() => _calls.GetAsync("a", Soon, CancellationToken.None);
 
     private sealed class StubbornCache : ISessionCache
@@ -201,12 +208,7 @@ public sealed class CacheCallsTests
 
         public int Calls => Volatile.Read(ref _calls);
 
-        public async Task CalledAsync(int times)
-        {
-            var deadline = Task.Delay(TimeSpan.FromMinutes(2));
-            while (Calls < times && !deadline.IsCompleted) await Task.Yield();
-            Assert.True(Calls >= times, $"The cache was called {Calls} of {times} times.");
-        }
+        public Task CalledAsync(int times) => UntilAsync(() => Calls >= times, $"call {times} of the cache");
 
         public void Restore(Dictionary<string, byte[]> entries)
         {
