@@ -39,7 +39,9 @@ internal readonly record struct SessionBinding(CarriedCookie Cookie, CarriedCook
 
     private bool HasCarriedId => IdState is IdState.Kept && Chosen.State is CookieState.Live;
 
-    /// <summary>Whether the mark asks for another id now. It stays while it may be about the other cookie.</summary>
+    /// <summary>
+    /// Whether the cookie <c>.signed-in</c> asks for another id now. It is kept for later if it may be meant for a session that was not found.
+    /// </summary>
     /// <param name="isOwner">The user has signed in to the session that was found; <see langword="null"/> if no user is known.</param>
     public bool ChangesIdAtArrival(bool? isOwner)
     {
@@ -54,7 +56,7 @@ internal readonly record struct SessionBinding(CarriedCookie Cookie, CarriedCook
 
     public SessionBinding Found(CarriedCookie cookie, CarriedCookie next) => this with { Cookie = cookie, Next = next };
 
-    /// <summary>It counts as done from its beginning, because the scheme may send the response itself.</summary>
+    /// <summary>A sign-in counts as done from its beginning, because the scheme may send the response itself.</summary>
     public SessionBinding SigningIn(bool isFromOtherSite) => this with
     {
         SignIn = SignInState.Done,

@@ -90,9 +90,14 @@ internal sealed class SessionTicketStore(
                 && TicketDecision.For(cause, FormerTicket.Missing, isSameUser: false) is TicketStep.Refuse;
         }
 
-        if (noted.IsRefused) await Stored.GiveUpAsync(follower, isAtOnce: true);
-        else GiveUpAtResponse(httpContext, noted.Key, follower, step);
-        if (!noted.IsRefused) (noted.Key, noted.Identity) = (follower, default);
+        if (noted.IsRefused)
+        {
+            await Stored.GiveUpAsync(follower, isAtOnce: true);
+            return;
+        }
+
+        GiveUpAtResponse(httpContext, noted.Key, follower, step);
+        (noted.Key, noted.Identity) = (follower, default);
     }
 
     public Task RemoveAsync(string key) => RemoveAsync(key, CancellationToken.None);

@@ -10,7 +10,7 @@ internal static class SessionFinder
     /// <param name="id">The session.</param>
     /// <param name="tokens">Commits that the result must show.</param>
     /// <param name="cancellationToken">Ends the search.</param>
-    /// <param name="enough">From which result of a search on the id is unknown for certain.</param>
+    /// <param name="enough">The least certain result of a search that the caller accepts as certain.</param>
     public static ValueTask<SessionLookup> FindAsync(
         SessionNode node,
         SessionId id,

@@ -7,6 +7,7 @@ namespace Akka.Sessions.Node;
 internal static class SystemRequirements
 {
     public const string Transport = "akka.remote.dot-netty.tcp";
+    public const string Version6Key = $"{Transport}.dns-use-ipv6";
     private const string FrameSize = "maximum-frame-size";
 
     /// <summary>

@@ -94,14 +94,14 @@ internal sealed class ListedPlaces
         var found = await machine.FindAsync(_list, _said.Family);
         var present = new NodeAddress(self.Host.Trim('[', ']'), self.Port!.Value);
         // Names that were unknown at the start may need the other family, and Akka.NET reads that setting only once.
-        var isDeaf =
+        var needsOtherFamily =
             _said.Family is null && found.NeedsVersion6 != (_usesVersion6 ?? found.NeedsVersion6) && found.All.Any(node => !node.IsIp);
-        if (_said.Host is not null) return PlaceOf(present, found, _said.With([present])) with { IsElsewhere = isDeaf };
+        if (_said.Host is not null) return PlaceOf(present, found, _said.With([present])) with { IsElsewhere = needsOtherFamily };
         OwnAddress[] own = IPAddress.TryParse(present.Host, out var ip) && machine.IsOurs(ip)
             ? [new(present, present.Host)]
             : [.. found.Own.Where(own => own.Address.Host == present.Host)];
         return own.Length > 0
-            ? PlaceOf(present, found, _said.With(own[0])) with { IsElsewhere = isDeaf }
+            ? PlaceOf(present, found, _said.With(own[0])) with { IsElsewhere = needsOtherFamily }
             : PlacesIn(found).Select(place => place with { IsElsewhere = true }).FirstOrDefault();
     }
 
@@ -152,7 +152,7 @@ internal sealed class ListedPlaces
         string[] addresses = [.. nodes.Select(node => $"{_scheme}://{_system}@{node}")];
         // Whoever starts on the same machine answers soon, or not at all.
         var patience = nodes.All(node => TypedAddress.IsLoopback(node.Host)) ? "akka.cluster.seed-node-timeout = 2 s\n" : "";
-        var family = found.NeedsVersion6 ? $"{TypedAddress.Version6Key} = on\n" : "";
+        var family = found.NeedsVersion6 ? $"{SystemRequirements.Version6Key} = on\n" : "";
         return new(_system, patience + family + NodeConfig.OfSeveral)
         {
             NeedsVersion6 = found.NeedsVersion6,

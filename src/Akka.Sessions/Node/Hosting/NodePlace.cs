@@ -131,8 +131,7 @@ internal sealed record NodePlace(string SystemName, string Hocon, IPEndPoint? Li
 /// <param name="typed">The HOCON that the application has set, without any default.</param>
 internal sealed class TypedAddress(Config typed)
 {
-    public const string Version6Key = $"{Transport}.dns-use-ipv6";
-
+    private const string Version6Key = SystemRequirements.Version6Key;
     private const string Transport = SystemRequirements.Transport;
     private const string Discovery = "akka.management.cluster.bootstrap.contact-point-discovery";
 

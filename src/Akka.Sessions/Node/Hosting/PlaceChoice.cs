@@ -83,8 +83,8 @@ internal sealed class PlaceChoice(
         if (Start.IsAlone(options.Value, config)) return KeptAlone(given.Name);
         if (await list.FindAgainAsync(cluster.SelfAddress) is not { IsElsewhere: false } place)
             return Ignore($"the list has no address for {cluster.SelfAddress}. With Akka.Hosting, call WithSessions(services), which gives the actor system its address");
-        if (place.NeedsVersion6 && !config.GetBoolean(TypedAddress.Version6Key) && place.Nodes!.Any(node => !IsIp(node)))
-            _log.ApplicationsSystemUnmet($"The names in AkkaSessions:Nodes have only IPv6 addresses. Set {TypedAddress.Version6Key} = on.");
+        if (place.NeedsVersion6 && !config.GetBoolean(SystemRequirements.Version6Key) && place.Nodes!.Any(node => !IsIp(node)))
+            _log.ApplicationsSystemUnmet($"The names in AkkaSessions:Nodes have only IPv6 addresses. Set {SystemRequirements.Version6Key} = on.");
         List = list;
         return place;
     }

@@ -44,8 +44,9 @@ internal sealed class JoinRules(KnownNodes nodes, TimeSpan begun, IReadOnlyList<
         if (awaited is null) return (Ask(Self, now), null);
 
         // Only a request to join finds out whether these nodes are in a cluster.
-        KnownNode[] mute = nodes.List.IsLeftToAkka ? [] : [.. listed.Where(node => node.Finding is Finding.WithoutCard)];
-        return (Ask(mute.Length > 0 ? mute[(int)((now - begun) / Turn) % mute.Length].Address : null, now), awaited);
+        KnownNode[] withoutCard = nodes.List.IsLeftToAkka ? [] : [.. listed.Where(node => node.Finding is Finding.WithoutCard)];
+        var next = withoutCard.Length > 0 ? withoutCard[(int)((now - begun) / Turn) % withoutCard.Length].Address : null;
+        return (Ask(next, now), awaited);
     }
 
     private bool IsInDestination(ClusterCard card) =>

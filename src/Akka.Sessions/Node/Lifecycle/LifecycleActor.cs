@@ -187,8 +187,7 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
 
     private static PortProbe ProbeOf(ActorSystem system, TimeProvider clock) => new(
         Cluster.Cluster.Get(system).SelfAddress,
-        system.Settings.Config.GetBoolean($"{SystemRequirements.Transport}.dns-use-ipv6")
-            ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork,
+        system.Settings.Config.GetBoolean(SystemRequirements.Version6Key) ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork,
         clock,
         Dns.GetHostAddressesAsync);
 

@@ -1,0 +1,71 @@
+namespace Akka.Sessions;
+
+/// <summary>The state of a node at one moment.</summary>
+/// <param name="IsUp">The node is a full member of the cluster.</param>
+/// <param name="IsTransferred">All sessions that this node should hold are here.</param>
+/// <param name="IsLinked">The node has exchanged messages with every reachable node. False again while no other node
+/// answers.</param>
+/// <param name="IsDraining">The node is drained, or is stopping.</param>
+/// <param name="SessionCount">
+/// Live sessions on this node. <see cref="ISessionManager.CountAsync"/> returns the number in the cluster.
+/// </param>
+/// <param name="Members">All nodes, this one included.</param>
+/// <param name="Unreachable">The nodes that this node can't reach.</param>
+/// <param name="Self">This node, once it is known.</param>
+public sealed record SessionManagerStatus(
+    bool IsUp,
+    bool IsTransferred,
+    bool IsLinked,
+    bool IsDraining,
+    int SessionCount,
+    IReadOnlyList<MemberId> Members,
+    IReadOnlyList<MemberId> Unreachable,
+    MemberId? Self)
+{
+    /// <summary>
+    /// False if this process can serve no sessions until it is restarted: its actor system has ended or was removed from the cluster, and
+    /// no other one will start. If the sessions made the actor system themselves, they start another one, and this stays true meanwhile.
+    /// </summary>
+    public bool IsAlive { get; init; } = true;
+
+    /// <summary>
+    /// Reachable nodes that have lacked a commit of this node for ten seconds, or whose commits this node has lacked for as long.
+    /// A new node that is still getting its sessions may be among them. <see cref="SessionStatistics.Peers"/> shows how much is
+    /// lacking.
+    /// </summary>
+    public IReadOnlyList<MemberId> Lagging { get; init; } = [];
+
+    /// <summary>
+    /// What this node waits for though it has all sessions of its cluster, and maybe what to do about it: for example, a node of the list belongs
+    /// to an application with another name, and has sessions. <see langword="null"/> if there is nothing.
+    /// </summary>
+    public string? Awaited { get; init; }
+
+    /// <summary>
+    /// Nodes of the list that aren't in the cluster, each with the reason: those that don't answer or have sessions of their own, and all
+    /// of them while this node is alone. This node still serves requests. The texts are for people, and may change.
+    /// </summary>
+    public IReadOnlyList<string> Missing { get; init; } = [];
+
+    /// <summary>How many of the <see cref="TransferShares"/> have arrived.</summary>
+    public int TransferSharesIn { get; init; }
+
+    /// <summary>The number of shares in which a starting node gets all sessions; zero before it begins.</summary>
+    public int TransferShares { get; init; }
+
+    /// <summary>
+    /// Settings that differ on another node and must be the same, at most a dozen for each node. The nodes still serve all
+    /// requests, but the lifetime and size of sessions and the promise of a commit then depend on the node. If the contexts differ, the
+    /// two nodes share no sessions.
+    /// </summary>
+    public IReadOnlyList<SettingDifference> Differences { get; init; } = [];
+
+    /// <summary>
+    /// True if changes can't be written to the <see cref="ISessionCache"/>. The node tries again, and serves all requests. If all nodes
+    /// stop now, these changes are lost.
+    /// </summary>
+    public bool IsCacheFailing { get; init; }
+
+    /// <summary>True if a load balancer can send requests: the node is alive, up, linked and not draining, and has all sessions.</summary>
+    public bool IsReady => IsAlive && IsUp && IsTransferred && IsLinked && !IsDraining;
+}
