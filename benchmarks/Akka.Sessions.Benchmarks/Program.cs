@@ -23,33 +23,26 @@ var lookup = new Command("lookup", "What a flood of guessed ids does to requests
 lookup.SetAction((_, cancellationToken) => LookupRun.PrintAsync(Console.Out, cancellationToken));
 
 var bytes = new Option<int>("--bytes") { DefaultValueFactory = _ => 100, Description = "Size of an attribute." };
-var rounds = new Option<int>("--rounds") { DefaultValueFactory = _ => 9, Description = "How many rounds are measured." };
 var build = new Option<string?>("--build") { Description = "Another build of this program, which is measured beside this one." };
-var peers = new Option<bool>("--peers") { Description = "Redis and Tomcat take turns too, where they are installed." };
-var web = new Command(
-    "web", "What a request costs the servers with a replicated session, beside ASP.NET Core's own in memory.") { bytes, rounds, build, peers };
-web.SetAction((arguments, cancellationToken) => WebRun.PrintAsync(
-    Console.Out,
-    arguments.GetValue(bytes),
-    arguments.GetValue(rounds),
-    arguments.GetValue(build),
-    arguments.GetValue(peers),
-    cancellationToken));
+var web = WebCommand.Make();
 
 var request = new Argument<string>("request") { Description = "unused, read or write." };
 var kind = new Option<SessionKind>("--kind") { DefaultValueFactory = _ => SessionKind.Replicated, Description = "Where the sessions are." };
 var seconds = new Option<int>("--seconds") { DefaultValueFactory = _ => 30, Description = "For how long." };
-var load = new Command("load", "Asks for one thing again and again, for a profiler that looks at the servers.") { request, kind, bytes, seconds };
+var rate = new Option<string>("--rate") { DefaultValueFactory = _ => Load.Full, Description = $"Requests per second, or '{Load.Full}'." };
+var load = new Command("load", "Repeats one request, so that a profiler can look at the servers.") { request, kind, rate, bytes, seconds };
 load.SetAction((arguments, cancellationToken) => LoadRun.RunAsync(
     Console.Out,
     arguments.GetValue(kind),
     arguments.GetRequiredValue(request),
+    arguments.GetRequiredValue(rate),
     arguments.GetValue(bytes),
     TimeSpan.FromSeconds(arguments.GetValue(seconds)),
     cancellationToken));
 
-var idle = new Command("idle", "What an idle node costs, beside a member of a cluster with Akka.NET's defaults.");
-idle.SetAction((_, cancellationToken) => IdleRun.PrintAsync(Console.Out, cancellationToken));
+var with = WebCommand.Words("--with", IdleRun.Variants, Variant.Help);
+var idle = new Command("idle", "What an idle node costs, beside a member of a cluster with Akka.NET's defaults.") { with };
+idle.SetAction((arguments, cancellationToken) => IdleRun.PrintAsync(Console.Out, arguments.GetRequiredValue(with), cancellationToken));
 
 var sessions = new Option<int[]>("--sessions")
 {
@@ -120,13 +113,13 @@ var all = new RootCommand("Measures Akka.Sessions: all, or what is named. Run in
 foreach (var child in children) all.Add(child);
 all.SetAction(async (_, cancellationToken) =>
 {
-    await WebRun.PrintAsync(Console.Out, bytes: 100, rounds: 9, build: null, hasPeers: false, cancellationToken);
+    await WebRun.Default.PrintAsync(Console.Out, cancellationToken);
     await LatencyRun.PrintAsync(Console.Out, cancellationToken);
     await CacheRun.PrintAsync(Console.Out, cancellationToken);
     await CopiesCommand.PrintAllAsync(Console.Out, cancellationToken);
     await KillRun.PrintAsync(Console.Out, build: null, cancellationToken);
     await InterruptionRun.PrintAsync(Console.Out, rounds: 3, TimeSpan.FromMinutes(1), build: null, cancellationToken);
-    await IdleRun.PrintAsync(Console.Out, cancellationToken);
+    await IdleRun.PrintAsync(Console.Out, IdleRun.Variants, cancellationToken);
     await ScaleRun.PrintAsync(Console.Out, nodes: [2], sessions: [10_000, 100_000], drawing: null, build: null, cancellationToken);
     await NodesRun.PrintAsync(Console.Out, most: 8, drawing: null, cancellationToken);
     await LookupRun.PrintAsync(Console.Out, cancellationToken);

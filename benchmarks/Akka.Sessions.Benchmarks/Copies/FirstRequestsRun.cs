@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Akka.Sessions.Benchmarks.Nodes;
 using Akka.Sessions.Benchmarks.Peers;
-using Akka.Sessions.Benchmarks.Web;
 
 namespace Akka.Sessions.Benchmarks.Copies;
 

@@ -23,8 +23,8 @@ internal static class WritesRun
 
         async Task CompareAsync(string name, Func<List<int>, int, IEnumerable<int>> portsOf)
         {
-            await using var all = await OpenAsync("all", hocon: "");
-            await using var some = await OpenAsync(plan.Name, plan.Hocon);
+            await using var all = await OpenAsync(hocon: "");
+            await using var some = await OpenAsync(plan.Hocon);
             for (var round = -RoundsBefore; round < Rounds; round++)
             {
                 foreach (var visited in (Visited[])[all, some])
@@ -38,11 +38,11 @@ internal static class WritesRun
             output.WriteLine(FormattableString.Invariant(
                 $"{name,-28}{Median.Of(everywhere),8:F1}{Median.Of(few),14:F1}{Ratio.Of(few, everywhere),21}"));
 
-            async Task<Visited> OpenAsync(string name, string hocon)
+            async Task<Visited> OpenAsync(string hocon)
             {
                 var servers = await Servers.StartAsync(
                     SessionKind.Replicated, bytes: 100, cancellationToken, count: plan.Nodes, hocon: hocon);
-                return await Visited.OpenAsync(name, servers, cancellationToken, browser => portsOf(servers.Ports, browser));
+                return await Visited.OpenAsync(servers, cancellationToken, browser => portsOf(servers.Ports, browser));
             }
         }
     }

@@ -1,17 +1,12 @@
-using System.ComponentModel;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 
 namespace Akka.Sessions.Benchmarks.Nodes;
 
 /// <summary>This program once more, or another build of it, as a process of its own, for one of its hidden commands.</summary>
-internal static partial class ChildProcess
+internal static class ChildProcess
 {
-    // SIGSTOP and SIGCONT on Linux.
-    internal const int Stop = 19;
-    internal const int Continue = 18;
-
-    internal static Process Start(string command, string[] arguments, bool isHeard = false, string? build = null)
+    internal static Process Start(
+        string command, string[] arguments, bool isHeard = false, string? build = null, Dictionary<string, string>? environment = null)
     {
         var start = new ProcessStartInfo(build ?? Environment.ProcessPath!)
         {
@@ -24,16 +19,12 @@ internal static partial class ChildProcess
         start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
         // Or it looks at every file that changes beneath the current folder.
         start.Environment["DOTNET_hostBuilder__reloadConfigOnChange"] = "false";
+        foreach (var (name, value) in environment ?? []) start.Environment[name] = value;
         if (build is null && Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet")
             start.ArgumentList.Add(Environment.GetCommandLineArgs()[0]);
         start.ArgumentList.Add(command);
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
         return Process.Start(start) ?? throw new InvalidOperationException($"The process did not start: {start.FileName}");
-    }
-
-    internal static void Signal(Process process, int signal)
-    {
-        if (Kill(process.Id, signal) != 0) throw new Win32Exception();
     }
 
     internal static async Task EndAsync(Process process)
@@ -44,7 +35,4 @@ internal static partial class ChildProcess
             await process.WaitForExitAsync(CancellationToken.None);
         }
     }
-    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Kill(int process, int signal);
 }

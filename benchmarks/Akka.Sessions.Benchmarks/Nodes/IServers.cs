@@ -8,15 +8,11 @@ internal interface IServers : IAsyncDisposable
     int Port { get; }
 
     IReadOnlyList<Process> Processes { get; }
-
 }
 
 internal static class ServersExtensions
 {
     /// <summary>Processor time of all processes until now.</summary>
-    internal static TimeSpan ProcessorTime(this IServers servers)
-    {
-        foreach (var process in servers.Processes) process.Refresh();
-        return servers.Processes.Aggregate(TimeSpan.Zero, (sum, process) => sum + process.TotalProcessorTime);
-    }
+    internal static TimeSpan ProcessorTime(this IServers servers) =>
+        servers.Processes.Aggregate(TimeSpan.Zero, (sum, process) => sum + Libc.ProcessorTime(process));
 }

@@ -6,7 +6,13 @@ using Shop.Cluster.Nodes;
 namespace Akka.Sessions.Benchmarks.Nodes;
 
 /// <summary>Processes of this program.</summary>
-internal sealed class Servers(SessionKind kind, int bytes, string? build = null, string folder = "", string hocon = "") : IServers
+internal sealed class Servers(
+    SessionKind kind,
+    int bytes,
+    string? build = null,
+    string folder = "",
+    string hocon = "",
+    Dictionary<string, string>? environment = null) : IServers
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -31,6 +37,7 @@ internal sealed class Servers(SessionKind kind, int bytes, string? build = null,
     /// <param name="folder">Where they keep their sessions, if that is to outlive them.</param>
     /// <param name="count">How many, if the kind is not to decide.</param>
     /// <param name="hocon">Further settings of the nodes.</param>
+    /// <param name="environment">Further environment variables of the nodes.</param>
     internal static async Task<Servers> StartAsync(
         SessionKind kind,
         int bytes,
@@ -38,9 +45,10 @@ internal sealed class Servers(SessionKind kind, int bytes, string? build = null,
         string? build = null,
         string folder = "",
         int? count = null,
-        string hocon = "")
+        string hocon = "",
+        Dictionary<string, string>? environment = null)
     {
-        var servers = new Servers(kind, bytes, build, folder, hocon);
+        var servers = new Servers(kind, bytes, build, folder, hocon, environment);
         try
         {
             if (kind is SessionKind.Redis) servers.StartRedis();
@@ -61,7 +69,7 @@ internal sealed class Servers(SessionKind kind, int bytes, string? build = null,
         if (_seed == 0) _seed = ports[1];
         Ports.Add(ports[0]);
         var arguments = new ServerArguments(kind, ports[0], ports[1], _seed, bytes, folder, hocon);
-        _processes.Add(ChildProcess.Start("server", arguments.Words(), build: build));
+        _processes.Add(ChildProcess.Start("server", arguments.Words(), build: build, environment: environment));
         _clients.Add(new() { BaseAddress = new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{ports[0]}")), Timeout = Timeout.InfiniteTimeSpan });
         var members = kind.IsClustered() ? Count : 1;
         await WaitAsync(Count - 1, "/members", answer => answer == members, cancellationToken);
@@ -78,9 +86,9 @@ internal sealed class Servers(SessionKind kind, int bytes, string? build = null,
     }
 
     /// <summary>One stands still, as if its machine did, until <see cref="GoOn"/>.</summary>
-    internal void Stop(int server) => ChildProcess.Signal(_processes[server], ChildProcess.Stop);
+    internal void Stop(int server) => Libc.Signal(_processes[server], Libc.SigStop);
 
-    internal void GoOn(int server) => ChildProcess.Signal(_processes[server], ChildProcess.Continue);
+    internal void GoOn(int server) => Libc.Signal(_processes[server], Libc.SigCont);
 
     internal async Task<long> AskAsync(int server, string path, CancellationToken cancellationToken)
     {

@@ -1,26 +1,44 @@
+using System.Diagnostics;
 using Akka.Sessions.Benchmarks.Nodes;
 
 namespace Akka.Sessions.Benchmarks.Scale;
 
-/// <summary>What a node costs that nobody asks for anything, beside a member of a cluster with Akka.NET's defaults.</summary>
+/// <summary>Measures the CPU time of a server that gets no requests.</summary>
 internal static class IdleRun
 {
-    // So long the compiler goes on to improve what has run.
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan Measured = TimeSpan.FromSeconds(60);
+    private const int Rounds = 4;
 
-    internal static async Task PrintAsync(TextWriter output, CancellationToken cancellationToken)
+    internal static readonly string[] Variants = ["cluster", "one"];
+
+    // The runtime optimizes a method after 30 calls, which takes that long for a method that a timer calls.
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(70);
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(10);
+
+    internal static async Task PrintAsync(TextWriter output, string[] variants, CancellationToken cancellationToken)
     {
-        await using var plain = await Servers.StartAsync(SessionKind.Cluster, bytes: 0, cancellationToken);
-        await using var ours = await Servers.StartAsync(SessionKind.Replicated, bytes: 0, cancellationToken);
-        await Task.Delay(Settling, cancellationToken);
-        var (plainBefore, oursBefore) = (plain.ProcessorTime(), ours.ProcessorTime());
-        await Task.Delay(Measured, cancellationToken);
-        var (plainShare, oursShare) = (ShareOf(plain, plainBefore), ShareOf(ours, oursBefore));
-        output.WriteLine($"An idle node's share of a core, of two nodes over {Measured.TotalSeconds:F0} s");
-        output.WriteLine(FormattableString.Invariant($"a member with Akka.NET's defaults   {plainShare,6:P1}"));
-        output.WriteLine(FormattableString.Invariant($"a node with sessions                {oursShare,6:P1}   ratio {oursShare / plainShare:F2}"));
+        await using var contenders = await Variant.StartAllAsync(output, variants, bytes: 0, cancellationToken);
+        await Task.Delay(WarmUp, cancellationToken);
+        var rounds = new List<double[]>();
+        while (rounds.Count < Rounds) rounds.Add(await MeasureAsync(contenders, cancellationToken));
+
+        await output.WriteLineAsync($"ms of CPU time that an idle process takes in a second, and the ratio to '{contenders[0].Name}': "
+            + $"medians of {Rounds} rounds, and the middle half of the ratios.");
+        for (var at = 0; at < contenders.Count; at++)
+        {
+            await output.WriteLineAsync(FormattableString.Invariant(
+                $"{contenders[at].Name.PadRight(contenders.NameWidth)}{Median.Of(Of(at)),6:F1}  {Ratio.Of(Of(at), Of(0))}"));
+        }
+
+        double[] Of(int contender) => [.. rounds.Select(round => round[contender])];
     }
 
-    private static double ShareOf(Servers servers, TimeSpan before) => (servers.ProcessorTime() - before) / Measured / servers.Count;
+    private static async Task<double[]> MeasureAsync(Contenders contenders, CancellationToken cancellationToken)
+    {
+        var start = Stopwatch.GetTimestamp();
+        TimeSpan[] before = [.. contenders.Select(contender => contender.Servers.ProcessorTime())];
+        await Task.Delay(Round, cancellationToken);
+        var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
+        return [.. contenders.Select((contender, at) =>
+            (contender.Servers.ProcessorTime() - before[at]).TotalMilliseconds / seconds / contender.Servers.Processes.Count)];
+    }
 }

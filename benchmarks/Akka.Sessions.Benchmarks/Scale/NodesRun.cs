@@ -14,7 +14,7 @@ internal static class NodesRun
     {
         var costs = new List<(double Nodes, double Micros)>();
         var servers = await Servers.StartAsync(SessionKind.Replicated, bytes: 100, cancellationToken);
-        await using var visited = await Visited.OpenAsync("level none", servers, cancellationToken);
+        await using var visited = await Visited.OpenAsync(servers, cancellationToken);
         output.WriteLine("µs of processor time for a write at level none");
         output.WriteLine($"{"nodes",6}{"all nodes",12}{"each more",12}");
         while (true)

@@ -33,13 +33,15 @@ internal sealed class Browser : IDisposable
     internal static async Task<Browser> OpenAsync(IEnumerable<int> ports, CancellationToken cancellationToken)
     {
         var browser = new Browser();
-        foreach (var port in ports)
-        {
-            var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            browser._sockets.Enqueue(socket);
-            await socket.ConnectAsync(IPAddress.Loopback, port, cancellationToken);
-        }
+        foreach (var port in ports) await browser.AddSocket().ConnectAsync(IPAddress.Loopback, port, cancellationToken);
+        return browser;
+    }
 
+    /// <summary>Opens a browser for <see cref="GetBlocking"/>. A socket blocks in the kernel only if it never had an async call.</summary>
+    internal static Browser OpenBlocking(int port)
+    {
+        var browser = new Browser();
+        browser.AddSocket().Connect(IPAddress.Loopback, port);
         return browser;
     }
 
@@ -62,19 +64,19 @@ internal sealed class Browser : IDisposable
 
     internal async Task<int> GetAsync(string path, CancellationToken cancellationToken)
     {
-        if (!_requests.TryGetValue(path, out var request)) _requests[path] = request = Request(path);
-        var socket = _sockets.Dequeue();
-        _sockets.Enqueue(socket);
-        await socket.SendAsync(request, cancellationToken);
+        var socket = NextSocket();
+        await socket.SendAsync(RequestFor(path), cancellationToken);
         var length = 0;
-        while (!IsWhole(length))
-        {
-            var more = await socket.ReceiveAsync(_buffer.AsMemory(length), cancellationToken);
-            if (more == 0) throw new IOException("The server closed the connection.");
-            length += more;
-        }
-
+        while (!IsWhole(length)) length += Received(await socket.ReceiveAsync(_buffer.AsMemory(length), cancellationToken));
         return length;
+    }
+
+    internal void GetBlocking(string path)
+    {
+        var socket = NextSocket();
+        socket.Send(RequestFor(path));
+        var length = 0;
+        while (!IsWhole(length)) length += Received(socket.Receive(_buffer.AsSpan(length)));
     }
 
     public void Dispose()
@@ -82,12 +84,29 @@ internal sealed class Browser : IDisposable
         foreach (var socket in _sockets) socket.Dispose();
     }
 
-    private byte[] Request(string path)
+    private static int Received(int bytes) => bytes > 0 ? bytes : throw new IOException("The server closed the connection.");
+
+    private Socket AddSocket()
     {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        _sockets.Enqueue(socket);
+        return socket;
+    }
+
+    private Socket NextSocket()
+    {
+        var socket = _sockets.Dequeue();
+        _sockets.Enqueue(socket);
+        return socket;
+    }
+
+    private byte[] RequestFor(string path)
+    {
+        if (_requests.TryGetValue(path, out var request)) return request;
         var cookies = _cookies.Count == 0
             ? ""
             : $"Cookie: {string.Join("; ", _cookies.Select(cookie => $"{cookie.Key}={cookie.Value}"))}\r\n";
-        return Encoding.ASCII.GetBytes($"GET {path} HTTP/1.1\r\nHost: 127.0.0.1\r\n{cookies}\r\n");
+        return _requests[path] = Encoding.ASCII.GetBytes($"GET {path} HTTP/1.1\r\nHost: 127.0.0.1\r\n{cookies}\r\n");
     }
 
     private bool IsWhole(int length)

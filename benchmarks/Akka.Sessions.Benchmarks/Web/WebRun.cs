@@ -1,96 +1,97 @@
 using Akka.Sessions.Benchmarks.Nodes;
-using Akka.Sessions.Benchmarks.Peers;
 
 namespace Akka.Sessions.Benchmarks.Web;
 
 /// <summary>
-/// What a request costs the servers, in processor time, with each kind of session: a hundred browsers, each with a session of its own, ask
-/// one server. Replicated sessions have a second node, whose cost is counted. The kinds take short turns, and a ratio is that of two turns
-/// of one round, so that what the machine does meanwhile hits both.
+/// Measures the CPU time and the latency of a request with each variant of sessions. The variants take short turns, and each ratio compares
+/// two turns of one round, so that whatever else the machine does affects both.
 /// </summary>
-internal static class WebRun
+/// <param name="Variants">What to compare. The first is the baseline.</param>
+/// <param name="Requests">Each is unused, read or write.</param>
+/// <param name="Rates">Each is a number of requests per second, or <see cref="Load.Full"/>.</param>
+/// <param name="Rounds">How many rounds count.</param>
+/// <param name="Seconds">The length of a turn.</param>
+/// <param name="Bytes">The size of an attribute.</param>
+internal sealed record WebRun(string[] Variants, string[] Requests, string[] Rates, int Rounds, double Seconds, int Bytes)
 {
-    // They pay for the compilation of what they run, which the runtime does in steps, and are not counted.
-    private const int RoundsBefore = 4;
+    // The runtime compiles in steps. First come rounds at full load, and then rounds at each rate for the code that only this rate runs.
+    private const int WarmUpRounds = 2;
 
-    private static readonly string[] Requests = ["unused", "read", "write"];
+    // The second node may still be at work when the browsers have their responses.
+    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(30);
 
-    /// <param name="output">Where to print.</param>
-    /// <param name="bytes">Size of an attribute.</param>
-    /// <param name="rounds">How many are measured.</param>
-    /// <param name="build">Another build of this program, whose replicated sessions take turns too.</param>
-    /// <param name="hasPeers">Redis and Tomcat take turns too, where they are installed.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    internal static async Task PrintAsync(
-        TextWriter output, int bytes, int rounds, string? build, bool hasPeers, CancellationToken cancellationToken)
+    internal static WebRun Default { get; } =
+        new(["redis", "memory", "none", "one"], ["write"], ["200", "2000", Load.Full], Rounds: 12, Seconds: 2, Bytes: 100);
+
+    internal async Task PrintAsync(TextWriter output, CancellationToken cancellationToken)
     {
-        var served = new List<Visited>();
+        await using var contenders = await Variant.StartAllAsync(output, Variants, Bytes, cancellationToken);
+        await output.WriteLineAsync($"µs for a request, and the ratio to '{contenders[0].Name}': medians of {Rounds} rounds, and the "
+            + $"middle half of the ratios. CPU time is that of all servers. {Load.Browsers} sessions of {ServerApplication.Attributes} "
+            + $"attributes of {Bytes} bytes.");
+        foreach (var request in Requests)
+        {
+            await MeasureAsync(contenders, request, Load.Full, rounds: 0, cancellationToken);
+            foreach (var rate in Rates)
+            {
+                var turns = await MeasureAsync(contenders, request, rate, Rounds, cancellationToken);
+                Print(output, rate is Load.Full ? $"{request}, full load" : $"{request}, {rate}/s", contenders, turns);
+            }
+        }
+    }
+
+    // Returns the turns of each contender.
+    private async Task<List<Turn>[]> MeasureAsync(
+        Contenders contenders, string request, string rate, int rounds, CancellationToken cancellationToken)
+    {
+        var loads = new List<Load>();
         try
         {
-            await AddAsync("no session", SessionKind.None);
-            await AddAsync("in memory", SessionKind.Memory);
-            await AddAsync("level none", SessionKind.Replicated);
-            await AddAsync("level one", SessionKind.ReplicatedToOne);
-            if (build is not null)
+            foreach (var (_, servers) in contenders) loads.Add(await Load.OpenAsync(rate, servers.Port, cancellationToken));
+            List<Turn>[] turns = [.. contenders.Select(_ => new List<Turn>())];
+            for (var round = -WarmUpRounds; round < rounds; round++)
             {
-                await AddAsync("build, none", SessionKind.Replicated, build);
-                await AddAsync("build, one", SessionKind.ReplicatedToOne, build);
-            }
-
-            if (hasPeers && RedisProcess.IsInstalled) await AddAsync("Redis", SessionKind.Redis);
-            else if (hasPeers) await output.WriteLineAsync("Redis is left out: Debian's package redis-server is not installed.");
-            if (hasPeers && TomcatServers.IsInstalled)
-                served.Add(await Visited.OpenAsync("Tomcat", await TomcatServers.StartAsync(bytes, cancellationToken), cancellationToken));
-            else if (hasPeers) await output.WriteLineAsync("Tomcat is left out: Debian's package tomcat10-common is not installed.");
-
-            for (var round = -RoundsBefore; round < rounds; round++)
-            {
-                foreach (var servers in served) await servers.RestAsync(cancellationToken);
-                foreach (var request in Requests)
+                // Every second round runs backwards, so that no contender always follows the same one.
+                var order = Enumerable.Range(0, contenders.Count);
+                foreach (var at in round % 2 == 0 ? order : order.Reverse())
                 {
-                    foreach (var servers in served) await servers.MeasureAsync(request, isCounted: round >= 0, cancellationToken);
+                    var turn = await TakeTurnAsync(contenders[at].Servers, loads[at], request, cancellationToken);
+                    if (round >= 0) turns[at].Add(turn);
                 }
             }
 
-            Print(output, served, bytes, rounds);
+            return turns;
         }
         finally
         {
-            foreach (var servers in served) await servers.DisposeAsync();
+            foreach (var load in loads) load.Dispose();
         }
-
-        async Task AddAsync(string name, SessionKind kind, string? otherBuild = null) =>
-            served.Add(await Visited.OpenAsync(name, await Servers.StartAsync(kind, bytes, cancellationToken, otherBuild), cancellationToken));
     }
 
-    private static void Print(TextWriter output, List<Visited> served, int bytes, int rounds)
+    private async Task<Turn> TakeTurnAsync(IServers servers, Load load, string request, CancellationToken cancellationToken)
     {
-        var (bare, memory) = (served[0], served[1]);
-        output.WriteLine($"µs of processor time for a request, and the ratio to the session in memory: medians of {rounds} rounds in turns, "
-            + $"and the middle half of the ratios. {Visited.Browsers} sessions of {ServerApplication.Attributes} attributes of {bytes} bytes, "
-            + "one of which is read or written");
-        output.WriteLine($"{"",-12}{string.Concat(Requests.Select(request => $"{request,8}{"ratio",8}{"",13}"))}{"idle",8}");
-        foreach (var servers in served)
+        var before = servers.ProcessorTime();
+        var times = await load.RunAsync($"/{request}", TimeSpan.FromSeconds(Seconds), cancellationToken);
+        await Task.Delay(Rest, cancellationToken);
+        var processor = (servers.ProcessorTime() - before).TotalMicroseconds;
+        return new(processor / times.Length, times[times.Length / 2], times[(int)(times.Length * 0.99)]);
+    }
+
+    private static void Print(TextWriter output, string title, Contenders contenders, List<Turn>[] turns)
+    {
+        var width = Math.Max(title.Length, contenders.NameWidth);
+        output.WriteLine();
+        output.WriteLine($"{title.PadRight(width)}{"CPU",9}{"",19}{"p50",9}{"",19}{"p99",9}");
+        foreach (var ((name, _), own) in contenders.Zip(turns))
         {
-            var costs = Requests.Select(request => FormattableString.Invariant(
-                $"{Median.Of(servers.CostsOf(request)),8:F1}{Ratio.Of(servers.CostsOf(request), memory.CostsOf(request)),21}"));
-            output.WriteLine(FormattableString.Invariant($"{servers.Name,-12}{string.Concat(costs)}{servers.Idle,8:P1}"));
+            output.WriteLine(
+                $"{name.PadRight(width)}{Cell(own, turn => turn.Cpu)}{Cell(own, turn => turn.P50)}{Cell(own, turn => turn.P99)}");
         }
 
-        output.WriteLine("'idle' is the share of a core that the servers take while nobody asks for anything; it is taken off the rest.");
-        output.WriteLine("A request that leaves the session alone, with the middleware and without: "
-            + string.Join(", ", served.Skip(2).Take(2).Select(servers => $"{Ratio.Of(servers.CostsOf("unused"), bare.CostsOf("unused"))}")));
-    }
-}
-
-/// <summary>The median of the ratios of two figures of the same rounds, and the middle half of these ratios.</summary>
-internal readonly record struct Ratio(double Middle, double Low, double High)
-{
-    internal static Ratio Of(IReadOnlyList<double> figures, IReadOnlyList<double> baseline)
-    {
-        double[] ratios = [.. figures.Zip(baseline, (figure, other) => figure / other).Order()];
-        return new(Median.Of(ratios), ratios[ratios.Length / 4], ratios[ratios.Length - 1 - (ratios.Length / 4)]);
+        string Cell(List<Turn> own, Func<Turn, double> figure) => FormattableString.Invariant(
+            $"{Median.Of(own.Select(figure)),9:F1}  {Ratio.Of([.. own.Select(figure)], [.. turns[0].Select(figure)]),-17}");
     }
 
-    public override string ToString() => FormattableString.Invariant($"{Middle:F2} ({Low:F2}–{High:F2})");
+    /// <summary>The figures of one turn, in µs for a request.</summary>
+    private sealed record Turn(double Cpu, double P50, double P99);
 }

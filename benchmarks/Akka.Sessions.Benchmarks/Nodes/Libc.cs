@@ -1,0 +1,56 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+[assembly: DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+
+namespace Akka.Sessions.Benchmarks.Nodes;
+
+/// <summary>The calls of the C library that .NET lacks, or offers only with too coarse a resolution.</summary>
+internal static partial class Libc
+{
+    // The numbers on Linux.
+    internal const int SigStop = 19;
+    internal const int SigCont = 18;
+
+    internal static void Signal(Process process, int signal)
+    {
+        if (Kill(process.Id, signal) != 0) throw new Win32Exception();
+    }
+
+    /// <summary>Like <see cref="Process.TotalProcessorTime"/>, which counts in steps of 10 ms on Linux.</summary>
+    internal static TimeSpan ProcessorTime(Process process)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            process.Refresh();
+            return process.TotalProcessorTime;
+        }
+
+        if (GetClock(process.Id, out var clock) is not 0 and var error) throw new Win32Exception(error);
+        if (GetTime(clock, out var time) != 0) throw new Win32Exception();
+        return TimeSpan.FromSeconds((long)time.Seconds) + TimeSpan.FromTicks(time.Nanoseconds / TimeSpan.NanosecondsPerTick);
+    }
+
+    /// <summary>Blocks the thread for less than a millisecond, if need be. It may return early.</summary>
+    internal static void Sleep(TimeSpan time)
+    {
+        if (OperatingSystem.IsWindows()) Thread.Yield();
+        else _ = SleepMicroseconds((uint)Math.Ceiling(time.TotalMicroseconds));
+    }
+
+    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
+    private static partial int Kill(int process, int signal);
+
+    [LibraryImport("libc", EntryPoint = "clock_getcpuclockid")]
+    private static partial int GetClock(int process, out int clock);
+
+    [LibraryImport("libc", EntryPoint = "clock_gettime", SetLastError = true)]
+    private static partial int GetTime(int clock, out TimeSpec time);
+
+    [LibraryImport("libc", EntryPoint = "usleep")]
+    private static partial int SleepMicroseconds(uint microseconds);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct TimeSpec(nint Seconds, nint Nanoseconds);
+}
