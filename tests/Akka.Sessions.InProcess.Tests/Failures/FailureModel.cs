@@ -110,6 +110,11 @@ internal static class FailureModel
         [
             "DowningTests.The_smaller_side_ends_and_takes_with_it_what_it_alone_had",
         ],
+        ["A request writes on a node that hasn't joined its cluster yet, after its start or after a removal"] =
+        [
+            "ReturnTests.A_removed_node_confirms_no_commit_alone_until_it_has_joined_again_and_then_brings_the_change_along",
+            "CommitTrackerTests.A_node_that_has_not_joined_confirms_nothing_alone",
+        ],
         ["A node starts, and no node with sessions answers"] =
         [
             "JoinRulesTests.Even_the_first_node_waits_long_if_half_of_the_nodes_are_silent_and_says_for_whom",

@@ -55,6 +55,23 @@ public sealed class ReturnTests
     }
 
     [Fact]
+    public async Task A_removed_node_confirms_no_commit_alone_until_it_has_joined_again_and_then_brings_the_change_along()
+    {
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(3, SessionCluster.KeepMajority, returns: true);
+        var (node, former) = (cluster[0], cluster[0].Id);
+        cluster.Network.Partition([0], [1, 2]);
+        await Eventually.HoldsAsync("another life", () => node.Manager.Status.Self != former);
+        var session = node.Manager.Create();
+        session.Set("cart", "tea"u8.ToArray());
+
+        var commit = session.CommitAsync(CommitLevel.One).AsTask();
+        await cluster.HealAsync();
+
+        Assert.False(await commit is { IsSatisfied: true, Applied: [] });
+        foreach (var member in cluster.Running) await member.SeesAsync(session.Id, "cart", "tea");
+    }
+
+    [Fact]
     public async Task A_lease_that_was_taken_away_writes_nothing_over_the_next_holder_in_either_life_of_its_node()
     {
         await using var cluster = await SessionCluster.StartOnNetworkAsync(3, SessionCluster.KeepMajority, returns: true);

@@ -68,6 +68,9 @@ internal sealed class View
     /// <summary>This member has left, or is being removed. The others are those that it knew last.</summary>
     public bool IsOut { get; }
 
+    /// <summary>No cluster has let this member in yet, so there may be members that it doesn't know.</summary>
+    public bool IsJoining => !IsOut && TryFind(Self, out var self) && self.Standing is MemberStanding.Joining;
+
     public ImmutableArray<ViewMember> Members => ImmutableCollectionsMarshal.AsImmutableArray(_members);
 
     /// <summary>All other members that take part, reachable or not.</summary>

@@ -2,7 +2,8 @@ namespace Akka.Sessions.Replication;
 
 /// <summary>
 /// Commits of this member that wait for others. A level counts the members that could acknowledge when the commit was made and are still in
-/// the view. If it can no longer be reached, the commit fails at once; otherwise an acknowledgement or the timeout decides.
+/// the view. If it can no longer be reached, the commit fails at once; otherwise an acknowledgement or the timeout decides. A node that has
+/// not joined yet doesn't know whether it is alone, so its commits wait until it has joined.
 /// </summary>
 /// <param name="view">The members now.</param>
 /// <param name="cursorOf">How far a member has received our batches.</param>
@@ -22,10 +23,7 @@ internal sealed class CommitTracker(View view, Func<MemberId, long> cursorOf)
     /// <param name="deadline">When it fails, with what was reached until then.</param>
     public void Track(long number, PendingCommit commit, DateTimeOffset deadline)
     {
-        var counted = Counted.For(commit);
-        // If there is nobody else, the session is here, whoever is to hold it.
-        var isHeldHere = counted.Count == 0 || Counted.Placement.Holds(_view.Self, commit.Session);
-        var waiting = new Waiting(number, commit, deadline, counted, isHeldHere);
+        var waiting = Begin(number, commit, deadline);
         if (!Decide(waiting, isLate: false)) _waiting.Add(waiting);
     }
 
@@ -42,7 +40,7 @@ internal sealed class CommitTracker(View view, Func<MemberId, long> cursorOf)
         var arriving = view.Others.Where(member => isNewcomer?.Invoke(member.Id) is true).Select(member => member.Id).ToArray();
         var former = arriving.Length > 0 ? Counted.Former : now;
         (_view, Counted) = (view, new(view.Self, counted, now, former) { Arriving = arriving });
-        if (!Counted.Placement.IsEverywhere) CountAnew();
+        CountAnew();
         DecideWhere(_ => true, isLate: false);
     }
 
@@ -59,13 +57,24 @@ internal sealed class CommitTracker(View view, Func<MemberId, long> cursorOf)
     /// <summary>Fails all waiting commits, with what was reached: nothing more will be acknowledged.</summary>
     public void End() => DecideWhere(_ => true, isLate: true);
 
-    // If all other holders of a session are gone, maybe nobody else has the commit. So those count that have taken their place.
+    private Waiting Begin(long number, PendingCommit commit, DateTimeOffset deadline)
+    {
+        var counted = Counted.For(commit);
+        // If there is nobody else, the session is here, whoever is to hold it.
+        var isHeldHere = counted.Count == 0 || Counted.Placement.Holds(_view.Self, commit.Session);
+        return new(number, commit, deadline, counted, isHeldHere);
+    }
+
     private void CountAnew()
     {
         for (var at = 0; at < _waiting.Count; at++)
         {
             var waiting = _waiting[at];
-            if (!waiting.Counted.Any(_view.Contains)) _waiting[at] = waiting with { Counted = Counted.For(waiting.Commit) };
+            // The commit was made before this node knew any other member.
+            if (waiting.Counted.Count == 0) _waiting[at] = Begin(waiting.Number, waiting.Commit, waiting.Deadline);
+            // If all other holders of a session are gone, maybe nobody else has the commit. So those count that have taken their place.
+            else if (!Counted.Placement.IsEverywhere && !waiting.Counted.Any(_view.Contains))
+                _waiting[at] = waiting with { Counted = Counted.For(waiting.Commit) };
         }
     }
 
@@ -79,8 +88,9 @@ internal sealed class CommitTracker(View view, Func<MemberId, long> cursorOf)
         var count = LevelCount.Of(_view, counted, member => cursorOf(member) >= number, commit.ReachableOnly && !_view.IsOut, isHeldHere);
         // Where a holder is cut off, another member stands in for it. So each side of a cut may reach most of those that hold the session.
         var isOutvoted = commit.Level is CommitLevel.Majority && !Counted.Placement.IsEverywhere && !_view.HasMajority;
-        var isSatisfied = !isOutvoted && count.Satisfies(commit.Level);
-        if (!isSatisfied && !isLate && !isOutvoted && count.CanSatisfy(commit.Level)) return false;
+        var isUnknown = count is { Applied: [], Missing: [] } && commit.Level is not CommitLevel.None && _view.IsJoining;
+        var isSatisfied = !isUnknown && !isOutvoted && count.Satisfies(commit.Level);
+        if (!isSatisfied && !isLate && (isUnknown || (!isOutvoted && count.CanSatisfy(commit.Level)))) return false;
         var token = new SessionToken(_view.Self.Incarnation, number);
         // Some could not acknowledge it when it was made, and some have come since. No level waits for them, but they may serve without it.
         MemberId[] uncounted = [.. _view.Others.Select(member => member.Id).Where(member => cursorOf(member) < number && !counted.Contains(member))];

@@ -40,6 +40,42 @@ public sealed partial class CommitTrackerTests
         Assert.Empty(Receipt.Applied);
     }
 
+    [Theory]
+    [InlineData(CommitLevel.One)]
+    [InlineData(CommitLevel.Majority)]
+    [InlineData(CommitLevel.All)]
+    public void A_node_that_has_not_joined_confirms_nothing_alone(CommitLevel level)
+    {
+        Track(new View(A, []), level);
+        Assert.Null(Receipt);
+
+        _tracker.OnTime(Deadline);
+
+        Assert.False(Receipt!.IsSatisfied);
+    }
+
+    [Fact]
+    public void A_commit_from_before_the_join_counts_the_members_that_the_node_then_meets()
+    {
+        Track(new View(A, []), CommitLevel.One);
+
+        _tracker.OnView(View(B, C));
+        Assert.Null(Receipt);
+        Acknowledge(B, 7);
+
+        Assert.True(Receipt is { IsSatisfied: true, Applied.Count: 1 });
+    }
+
+    [Fact]
+    public void A_commit_from_before_the_join_is_confirmed_if_the_node_starts_a_cluster()
+    {
+        Track(new View(A, []), CommitLevel.One);
+
+        _tracker.OnView(View(Array.Empty<MemberId>()));
+
+        Assert.True(Receipt!.IsSatisfied);
+    }
+
     [Fact]
     public void A_majority_includes_the_committer()
     {
