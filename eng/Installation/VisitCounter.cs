@@ -21,7 +21,7 @@ internal static class VisitCounter
         """;
 
     // For a machine that is busy: nothing is given up for want of a processor.
-    private const string Patience = "\"Hocon\": \"akka { logger-startup-timeout = 2m, sessions.commit-timeout = 1m }\", ";
+    private const string LongTimeouts = "\"Hocon\": \"akka { logger-startup-timeout = 2m, sessions.commit-timeout = 1m }\", ";
 
     private static readonly string Page = Pages.Read("src", "Akka.Sessions.Web", "README.md");
 
@@ -71,7 +71,7 @@ internal static class VisitCounter
         terminal.Write("appsettings.json", Shown("appsettings.json")
             .Replace("4051", $"{ports[0]}", StringComparison.Ordinal)
             .Replace("4052", $"{ports[1]}", StringComparison.Ordinal)
-            .Replace("\"Nodes\"", Patience + "\"Nodes\"", StringComparison.Ordinal));
+            .Replace("\"Nodes\"", LongTimeouts + "\"Nodes\"", StringComparison.Ordinal));
         foreach (var http in new[] { first, second })
             await terminal.RunAsync($"dotnet bin/{OwnBuild.Configuration}/net10.0/Visits.dll --urls http://127.0.0.1:{http} > {http}.log &");
         foreach (var http in new[] { first, second })
@@ -84,13 +84,13 @@ internal static class VisitCounter
     }
 
     private static async Task SeeAsync(
-        Terminal terminal, string command, string expected, TimeSpan patience, CancellationToken interrupted)
+        Terminal terminal, string command, string expected, TimeSpan timeout, CancellationToken interrupted)
     {
         var since = Stopwatch.StartNew();
         string seen;
         while ((seen = await terminal.RunAsync(command)) != expected)
         {
-            if (since.Elapsed > patience) throw new InvalidOperationException($"'{command}' says '{seen}', not '{expected}'\n{terminal}");
+            if (since.Elapsed > timeout) throw new InvalidOperationException($"'{command}' says '{seen}', not '{expected}'\n{terminal}");
             await Task.Delay(Pause, interrupted);
         }
     }

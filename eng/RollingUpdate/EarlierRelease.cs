@@ -10,7 +10,7 @@ namespace RollingUpdate;
 /// <param name="commit">The release.</param>
 internal sealed class EarlierRelease(string commit) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("akka-sessions-release-");
 
@@ -36,7 +36,7 @@ internal sealed class EarlierRelease(string commit) : IDisposable
         await ZipFile.ExtractToDirectoryAsync(archive, _home.FullName);
         await using var build = new Job(
             ["build", "samples/Shop", "-p:BuildProjectReferences=true", "-tl:off"], _home.FullName, Path.Combine(_home.FullName, "build.log"));
-        await build.OutputAsync(Patience);
+        await build.OutputAsync(Timeout);
         return Shops.PathIn(Path.Combine(_home.FullName, "artifacts"));
     }
 

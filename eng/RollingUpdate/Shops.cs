@@ -10,14 +10,14 @@ internal sealed class Shops(CancellationToken interrupted) : IAsyncDisposable
 
     private const string Host = "127.0.0.1";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly DirectoryInfo _logs = Directory.CreateTempSubdirectory("akka-sessions-update-");
     private readonly int[] _http = FreePorts.Find(Count);
     private readonly int[] _cluster = FreePorts.Find(Count);
     private readonly (DotnetProcess Process, NodeLog Log)?[] _running = new (DotnetProcess, NodeLog)?[Count];
-    private readonly HttpClient _client = new() { Timeout = Patience };
+    private readonly HttpClient _client = new() { Timeout = Timeout };
     private int _started;
 
     /// <summary>The application in a folder of artifacts.</summary>
@@ -43,12 +43,12 @@ internal sealed class Shops(CancellationToken interrupted) : IAsyncDisposable
 
     public async Task ReadyAsync(int node)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        patience.CancelAfter(Patience);
-        while (!await IsReadyAsync(node, patience.Token))
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
+        timeout.CancelAfter(Timeout);
+        while (!await IsReadyAsync(node, timeout.Token))
         {
             if (_running[node]!.Value.Process.HasExited) throw new InvalidOperationException($"Node {node + 1} has ended.\n{this}");
-            await Task.Delay(Pause, patience.Token);
+            await Task.Delay(Pause, timeout.Token);
         }
     }
 
@@ -57,8 +57,8 @@ internal sealed class Shops(CancellationToken interrupted) : IAsyncDisposable
     {
         var (process, log) = _running[node]!.Value;
         process.AskToStop();
-        using var patience = new CancellationTokenSource(Patience);
-        if (await process.ExitAsync(patience.Token) is not 0 and var code)
+        using var timeout = new CancellationTokenSource(Timeout);
+        if (await process.ExitAsync(timeout.Token) is not 0 and var code)
             throw new InvalidOperationException($"Node {node + 1} ended with {code}.\n{this}");
         process.Dispose();
         log.Dispose();

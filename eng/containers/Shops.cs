@@ -7,7 +7,7 @@ internal static class Shops
 {
     public const int Port = 8080;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly HttpClient Client = new() { Timeout = TimeSpan.FromSeconds(1) };
 
@@ -15,14 +15,14 @@ internal static class Shops
     /// <exception cref="TimeoutException">That took too long.</exception>
     public static async Task GatherAsync(Func<Task<IReadOnlyList<string>>> addresses)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         while (true)
         {
             var all = await addresses();
             var standings = await Task.WhenAll(all.Select(StandingAsync));
             if (standings.All(standing => standing == $"ready with {all.Count} members")) return;
-            if (patience.IsCancellationRequested)
-                throw new TimeoutException($"NOT TOGETHER after {Patience.TotalMinutes} minutes ({string.Join("; ", standings)}).");
+            if (timeout.IsCancellationRequested)
+                throw new TimeoutException($"NOT TOGETHER after {Timeout.TotalMinutes} minutes ({string.Join("; ", standings)}).");
             await Task.Delay(Pause, CancellationToken.None);
         }
     }

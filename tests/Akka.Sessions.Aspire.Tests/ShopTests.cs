@@ -12,25 +12,25 @@ namespace Akka.Sessions.Aspire.Tests;
 public sealed class ShopTests
 {
     private const int Replicas = 3;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     [Fact]
     public async Task A_cart_survives_the_replica_that_is_killed()
     {
-        using var patience = new CancellationTokenSource(Patience);
-        var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_Aspire>(patience.Token);
+        using var timeout = new CancellationTokenSource(Timeout);
+        var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_Aspire>(timeout.Token);
         // Without the dashboard nobody takes what the nodes measure, and each would try for ten seconds before it ends.
         builder.CreateResourceBuilder<ProjectResource>("shop").WithEnvironment("OTEL_EXPORTER_OTLP_ENDPOINT", "");
-        await using var app = await builder.BuildAsync(patience.Token);
-        await app.StartAsync(patience.Token);
+        await using var app = await builder.BuildAsync(timeout.Token);
+        await app.StartAsync(timeout.Token);
         using var browser = app.CreateHttpClient("shop");
 
         // What is written before another replica is ready may die with its own.
-        await AllReadyAsync(app, patience.Token);
-        var first = await AnswerAsync(() => browser.PutAsync("/api/cart/pears?quantity=2", content: null, patience.Token), patience.Token);
-        await KillAsync(app, first.Node, patience.Token);
+        await AllReadyAsync(app, timeout.Token);
+        var first = await AnswerAsync(() => browser.PutAsync("/api/cart/pears?quantity=2", content: null, timeout.Token), timeout.Token);
+        await KillAsync(app, first.Node, timeout.Token);
 
-        var second = await AnswerAsync(() => browser.GetAsync("/api/cart", patience.Token), patience.Token);
+        var second = await AnswerAsync(() => browser.GetAsync("/api/cart", timeout.Token), timeout.Token);
         Assert.NotEqual(first.Node, second.Node);
         Assert.Equal((first.Session, 2), (second.Session, second.Count));
     }

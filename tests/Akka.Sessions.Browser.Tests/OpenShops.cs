@@ -19,7 +19,7 @@ public sealed class OpenShops : IAsyncLifetime
         "--disable-component-update", "--disable-sync",
     ];
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     private ShopCluster? _cluster;
     private IPlaywright? _playwright;
@@ -36,14 +36,14 @@ public sealed class OpenShops : IAsyncLifetime
         const int count = 3;
         var ports = FreePorts.Find(count * 3);
         var nodes = Enumerable.Range(0, count).Select(at => new NodePorts(ports[at], ports[at + count], ports[at + (count * 2)]));
-        _cluster = ShopCluster.Create([.. nodes], hocon: PatientNodes.Hocon);
+        _cluster = ShopCluster.Create([.. nodes], hocon: LongTimeouts.Hocon);
         _cluster.StartAll();
         Stage = new(_cluster);
         // What comes by an event, or after a redirect or two, comes late on a busy machine.
-        Assertions.SetDefaultExpectTimeout((float)Patience.TotalMilliseconds);
+        Assertions.SetDefaultExpectTimeout((float)Timeout.TotalMilliseconds);
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(
-            new() { ExecutablePath = Debian.Find(Program), Args = Arguments, Timeout = (float)Patience.TotalMilliseconds });
+            new() { ExecutablePath = Debian.Find(Program), Args = Arguments, Timeout = (float)Timeout.TotalMilliseconds });
         await Stage.UntilReadyAsync(Nodes);
     }
 
@@ -56,7 +56,7 @@ public sealed class OpenShops : IAsyncLifetime
             ViewportSize = new() { Width = 1100, Height = 800 },
             ColorScheme = ColorScheme.Light,
         });
-        somebody.SetDefaultTimeout((float)Patience.TotalMilliseconds);
+        somebody.SetDefaultTimeout((float)Timeout.TotalMilliseconds);
         return await somebody.NewPageAsync();
     }
 

@@ -12,7 +12,7 @@ internal static class Simulated
 
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(700);
 
     /// <summary>Plays a seed and returns what was done to it.</summary>
@@ -86,13 +86,13 @@ internal static class Simulated
         plan.Stop();
         world.Time.RunUntil(end + Calm);
         // One that was leaving when the faults stopped may take its time, and then comes back.
-        HoldsWithin(Patience, world, () => FinalJudge.EveryoneLives(world));
+        HoldsWithin(Timeout, world, () => FinalJudge.EveryoneLives(world));
         // Whoever only looks keeps the sessions alive that the end is judged by.
         judge.CalmFrom = world.Time.Now;
         foreach (var shopper in shoppers) shopper.OnlyLooks = true;
         world.Time.RunUntil(world.Time.Now + Settling);
         var final = new FinalJudge(world);
-        HoldsWithin(Patience, world, final.Judge);
+        HoldsWithin(Timeout, world, final.Judge);
         foreach (var shopper in shoppers) shopper.IsStopped = true;
         // A quarter more for sessions that an absolute timeout ends by a wrong clock: who was refused that looks again after as long.
         world.Time.RunUntil(
@@ -105,9 +105,9 @@ internal static class Simulated
     }
 
     // Something may be under way at this very moment: what is judged must hold now or before long.
-    private static void HoldsWithin(TimeSpan patience, SimulatedWorld world, Action judge)
+    private static void HoldsWithin(TimeSpan timeout, SimulatedWorld world, Action judge)
     {
-        for (var until = world.Time.Now + patience; ;)
+        for (var until = world.Time.Now + timeout; ;)
         {
             try
             {

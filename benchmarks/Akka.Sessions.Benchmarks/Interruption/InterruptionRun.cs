@@ -11,7 +11,7 @@ namespace Akka.Sessions.Benchmarks.Interruption;
 internal static class InterruptionRun
 {
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(8);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(10);
 
     /// <param name="output">Gets the table.</param>
@@ -49,11 +49,11 @@ internal static class InterruptionRun
             for (var round = 0; round < rounds; round++)
             {
                 await using var servers = await StartAsync(3);
-                longest = await play(servers) is { } time && longest < Patience ? TimeSpan.FromTicks(Math.Max(longest.Ticks, time.Ticks)) : Patience;
+                longest = await play(servers) is { } time && longest < Timeout ? TimeSpan.FromTicks(Math.Max(longest.Ticks, time.Ticks)) : Timeout;
             }
 
             await output.WriteLineAsync(string.Create(
-                CultureInfo.InvariantCulture, $"| {name} | {(longest < Patience ? "" : "over ")}{longest.TotalSeconds:0.0} s |"));
+                CultureInfo.InvariantCulture, $"| {name} | {(longest < Timeout ? "" : "over ")}{longest.TotalSeconds:0.0} s |"));
         }
 
         Task<Servers> StartAsync(int count) => Servers.StartAsync(SessionKind.Guarded, bytes: 100, cancellationToken, build, count: count);
@@ -114,7 +114,7 @@ internal static class InterruptionRun
         async Task<TimeSpan?> UntilNotReadyAsync(Servers servers)
         {
             var start = Stopwatch.GetTimestamp();
-            while (Stopwatch.GetElapsedTime(start) < Patience)
+            while (Stopwatch.GetElapsedTime(start) < Timeout)
             {
                 if (await servers.AskAsync(0, "/members", cancellationToken) == 0) return Stopwatch.GetElapsedTime(start);
                 await Task.Delay(Look, cancellationToken);

@@ -7,7 +7,7 @@ internal sealed class ShopCluster : IAsyncDisposable
 {
     // The first founds a cluster when nobody answers, so it has to be patient with those who may have one. To the others nobody answers before there is
     // one, so they ask again soon.
-    private const string Impatient = "\nakka.cluster.seed-node-timeout = 2s\n";
+    private const string ShortSeedTimeout = "\nakka.cluster.seed-node-timeout = 2s\n";
 
     private readonly string _first;
     private readonly string _others;
@@ -17,7 +17,7 @@ internal sealed class ShopCluster : IAsyncDisposable
     {
         var common = File.ReadAllText(Path.Combine(ShopProcess.HoconFolder, "shop-cluster.conf")) + hocon;
         File.WriteAllText(_first = Path.Combine(logs, "first-node.conf"), common);
-        File.WriteAllText(_others = Path.Combine(logs, "other-nodes.conf"), common + Impatient);
+        File.WriteAllText(_others = Path.Combine(logs, "other-nodes.conf"), common + ShortSeedTimeout);
         if (keeps) _kept = Directory.CreateDirectory(Path.Combine(logs, "kept")).FullName;
         Nodes = nodes;
         Network = new(nodes);
@@ -69,14 +69,14 @@ internal sealed class ShopCluster : IAsyncDisposable
         .. _kept is null ? [] : new[] { $"--Node:Keep={_kept}" },
     ]);
 
-    /// <summary>Asks every node to stop, and ends those that have not after <paramref name="patience"/>.</summary>
-    public async Task StopAllAsync(TimeSpan patience)
+    /// <summary>Asks every node to stop, and ends those that have not after <paramref name="timeout"/>.</summary>
+    public async Task StopAllAsync(TimeSpan timeout)
     {
         foreach (var node in Running) node.AskToStop();
-        using var patienceEnded = new CancellationTokenSource(patience);
+        using var timedOut = new CancellationTokenSource(timeout);
         try
         {
-            await Task.WhenAll(Nodes.Select(node => node.ExitAsync(patienceEnded.Token)));
+            await Task.WhenAll(Nodes.Select(node => node.ExitAsync(timedOut.Token)));
         }
         catch (OperationCanceledException)
         {

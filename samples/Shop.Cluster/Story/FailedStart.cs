@@ -8,7 +8,7 @@ internal static class FailedStart
 {
     private const string Beginning = "The shop cannot start: ";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Starts it, and returns what it said; the line must name <paramref name="culprit"/>.</summary>
     public static async Task<string> ExplainAsync(string folder, string culprit, int httpPort, int akkaPort, params string[] arguments)
@@ -24,8 +24,8 @@ internal static class FailedStart
         ], log);
         try
         {
-            using var patience = new CancellationTokenSource(Patience);
-            var exitCode = await process.ExitAsync(patience.Token);
+            using var timeout = new CancellationTokenSource(Timeout);
+            var exitCode = await process.ExitAsync(timeout.Token);
             var line = Array.Find([.. log.Tail], line => line.StartsWith(Beginning, StringComparison.Ordinal))
                 ?? throw new BrokenPromiseException($"a start with bad {culprit} ended with {exitCode} and no reason; see {log.Path}");
             var said = line[Beginning.Length..];
@@ -39,7 +39,7 @@ internal static class FailedStart
         {
             var state = $"see {log.Path}{StuckProcess.Describe(process.Id)}";
             process.Kill();
-            throw new BrokenPromiseException($"a start with bad {culprit} did not end within {Patience.TotalSeconds} s; {state}");
+            throw new BrokenPromiseException($"a start with bad {culprit} did not end within {Timeout.TotalSeconds} s; {state}");
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class ShopClient
     });
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly CookieContainer _cookies = new();
 
@@ -42,18 +42,18 @@ internal sealed class ShopClient
     /// <summary>Sends a request with this browser's cookies, or with <paramref name="forged"/> ones.</summary>
     public async Task<Reply> SendAsync(HttpMethod method, ShopNode node, string path, string? forged = null)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         using var request = new HttpRequestMessage(method, new Uri(node.Url, path));
         if ((forged ?? _cookies.GetCookieHeader(node.Url)) is { Length: > 0 } cookies) request.Headers.Add("Cookie", cookies);
         try
         {
-            using var response = await Http.SendAsync(request, patience.Token);
+            using var response = await Http.SendAsync(request, timeout.Token);
             if (response.Headers.TryGetValues("Set-Cookie", out var set))
             {
                 foreach (var cookie in set) _cookies.SetCookies(node.Url, cookie);
             }
 
-            return new(response.StatusCode, await response.Content.ReadAsStringAsync(patience.Token));
+            return new(response.StatusCode, await response.Content.ReadAsStringAsync(timeout.Token));
         }
         // The second where a node is killed at the moment of connecting: the client asks a socket that is gone who is at its end.
         catch (Exception e) when (e is HttpRequestException or SocketException)
@@ -62,7 +62,7 @@ internal sealed class ShopClient
         }
         catch (OperationCanceledException)
         {
-            return new(null, $"no answer within {Patience.TotalSeconds} s");
+            return new(null, $"no answer within {Timeout.TotalSeconds} s");
         }
     }
 

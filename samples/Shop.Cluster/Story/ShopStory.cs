@@ -28,7 +28,7 @@ internal static class ShopStory
 
     public static async Task<int> PlayAsync(CancellationToken cancellationToken)
     {
-        await using var cluster = ShopCluster.Create(NodePorts.Find(3), hocon: PatientNodes.Hocon);
+        await using var cluster = ShopCluster.Create(NodePorts.Find(3), hocon: LongTimeouts.Hocon);
         var stage = new Stage(cluster);
         var since = Stopwatch.StartNew();
         var passed = 0;

@@ -6,8 +6,8 @@ namespace Shop.Cluster.Story;
 /// <summary>What the steps have in common: the nodes, waiting for what must become true, and checking what must be true.</summary>
 internal sealed class Stage(ShopCluster cluster)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
 
     private readonly ShopClient _observer = new();
@@ -60,7 +60,7 @@ internal sealed class Stage(ShopCluster cluster)
         var since = Stopwatch.StartNew();
         while (!await condition())
         {
-            Require(since.Elapsed <= Patience, () => $"after {Patience.TotalSeconds} s it is still not so that {what()}");
+            Require(since.Elapsed <= Timeout, () => $"after {Timeout.TotalSeconds} s it is still not so that {what()}");
             await Task.Delay(Pause);
         }
     }
@@ -82,15 +82,15 @@ internal sealed class Stage(ShopCluster cluster)
     /// <summary>The exit code of a node that has been asked to stop.</summary>
     public static async Task<int> EndOfAsync(ShopNode node)
     {
-        using var patience = new CancellationTokenSource(StopPatience);
+        using var timeout = new CancellationTokenSource(StopTimeout);
         try
         {
-            return await node.ExitAsync(patience.Token);
+            return await node.ExitAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {
             var state = node.ProcessId is { } id ? StuckProcess.Describe(id) : "";
-            throw new BrokenPromiseException($"{node.Name} was asked to stop and did not end within {StopPatience.TotalSeconds} s{state}");
+            throw new BrokenPromiseException($"{node.Name} was asked to stop and did not end within {StopTimeout.TotalSeconds} s{state}");
         }
     }
 

@@ -9,7 +9,7 @@ internal sealed class LiveShop(int nodes, int port)
     public const int GatewayDistance = 1000;
     public const int AkkaDistance = 2000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly string[] Colours =
         ["dodgerblue1", "hotpink", "springgreen3", "orange1", "mediumpurple1", "turquoise2", "gold1", "salmon1", "grey70"];
 
@@ -41,7 +41,7 @@ internal sealed class LiveShop(int nodes, int port)
         }
 
         Screen.Say($"[grey]Stopping the shops. That takes some seconds.[/]");
-        await cluster.StopAllAsync(Patience);
+        await cluster.StopAllAsync(Timeout);
     }
 
     // Ctrl-C says the same as quit.

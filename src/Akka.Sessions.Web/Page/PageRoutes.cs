@@ -13,7 +13,7 @@ internal sealed class PageRoutes(
     private static readonly object RootKey = new();
     private const int PageSize = 50;
     private const int LongestHash = 64;
-    private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
 
     public void MapOn(IEndpointRouteBuilder group)
     {
@@ -152,8 +152,8 @@ internal sealed class PageRoutes(
         var isHandedOver = true;
         try
         {
-            using var patience = new CancellationTokenSource(DrainPatience, clock);
-            await manager.DrainAsync(patience.Token);
+            using var timeout = new CancellationTokenSource(DrainTimeout, clock);
+            await manager.DrainAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {

@@ -14,7 +14,7 @@ internal sealed class PlainSession(
     : SessionAttributes(sessions.Serializer, sessions.IsAbsent)
 {
     // Several times as long as a member needs to answer.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMilliseconds(50);
 
     private readonly bool _isNewKey = isNewKey;
     private readonly RequestCommits _commits = new(sessions, sessions.Options.OnMissedCommit);
@@ -93,9 +93,9 @@ internal sealed class PlainSession(
         cancellationToken.ThrowIfCancellationRequested();
         if (_isNewKey || _current.Session is not null) return;
         using var timeout = new CancellationTokenSource(timeouts.Network, timeouts.Clock);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var searches = new Task<SessionLookup>?[PlainKey.Lives];
-        await SearchAsync(searches, patience.Token);
+        await SearchAsync(searches, linked.Token);
         Take(searches);
         if (_isUncertain)
         {
@@ -160,7 +160,7 @@ internal sealed class PlainSession(
             searches[life] = search;
             Task answer = search;
             if (!answer.IsCompleted)
-                await answer.WaitAsync(Patience, timeouts.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await answer.WaitAsync(ReplyTimeout, timeouts.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (search is { IsCompletedSuccessfully: true, Result.Session: not null }) return;
         }
 

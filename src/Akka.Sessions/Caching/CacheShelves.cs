@@ -14,7 +14,7 @@ internal sealed class CacheShelves(SessionManager manager, TimeProvider clock, I
     // While nobody can tell what there is.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    private readonly CachePatience _patience = new(clock);
+    private readonly CacheReadTimeout _timeout = new(clock);
 
     /// <summary>The node of the present life; <see langword="null"/> before the host has started.</summary>
     public SessionNode? Node => manager.Current;
@@ -36,8 +36,8 @@ internal sealed class CacheShelves(SessionManager manager, TimeProvider clock, I
     public async ValueTask<AttributeSet> FindElsewhereAsync(CacheKey key, CancellationToken cancellationToken)
     {
         var began = clock.GetTimestamp();
-        var found = await SearchAsync(key, () => _patience.Left(Node, began).Left, cancellationToken).ConfigureAwait(false);
-        return found?.Attributes ?? throw new TimeoutException(_patience.Left(Node, began).Reason);
+        var found = await SearchAsync(key, () => _timeout.Left(Node, began).Left, cancellationToken).ConfigureAwait(false);
+        return found?.Attributes ?? throw new TimeoutException(_timeout.Left(Node, began).Reason);
     }
 
     /// <summary>Returns when this node has joined, and at the latest when that has taken too long.</summary>

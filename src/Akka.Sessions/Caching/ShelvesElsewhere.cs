@@ -10,7 +10,7 @@ namespace Akka.Sessions.Caching;
 internal sealed class ShelvesElsewhere(SessionNode node)
 {
     // Several times as long as an answer takes.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
     /// Returns what the others know of an entry, and how late the last write to its shelf was; <see langword="null"/> if nobody who
@@ -29,7 +29,7 @@ internal sealed class ShelvesElsewhere(SessionNode node)
             if (first is { } holder)
             {
                 answers.Add(Ask(holder, key));
-                await ((Task)answers[0].Task.WaitAsync(Patience, node.Clock, waiting.Token)).ConfigureAwait(
+                await ((Task)answers[0].Task.WaitAsync(ReplyTimeout, node.Clock, waiting.Token)).ConfigureAwait(
                     ConfigureAwaitOptions.SuppressThrowing);
                 if (answers[0].Task is { IsCompletedSuccessfully: true, Result: { IsWhole: true } part }) return part.State;
             }

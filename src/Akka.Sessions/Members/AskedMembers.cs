@@ -11,7 +11,7 @@ internal sealed record ConnectionLost(MemberId Member);
 internal sealed class AskedMembers
 {
     // A live member answers within milliseconds. For a dead one, requests wait this long, and until the next tick.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<MemberId, DateTimeOffset> _askedSince = [];
     private readonly HashSet<MemberId> _lost = [];
@@ -31,7 +31,7 @@ internal sealed class AskedMembers
     public void NoteConnectionLost(MemberId member) => _lost.Add(member);
 
     public void OnTime(DateTimeOffset now) =>
-        _silent.UnionWith(_askedSince.Where(asked => now - asked.Value >= Patience).Select(asked => asked.Key));
+        _silent.UnionWith(_askedSince.Where(asked => now - asked.Value >= ReplyTimeout).Select(asked => asked.Key));
 
     /// <summary>The member has answered, or is gone.</summary>
     public void Remove(MemberId member)

@@ -6,7 +6,7 @@ namespace Akka.Sessions.Members;
 /// </summary>
 internal sealed class Greetings(ManagerSurroundings node, IManagerPort port, Agreement agreement)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HashSet<MemberId> _met = [];
     private readonly HashSet<MemberId> _refused = [];
@@ -164,7 +164,7 @@ internal sealed class Greetings(ManagerSurroundings node, IManagerPort port, Agr
     {
         var now = node.Now;
         if (!_greetedSince.TryGetValue(member, out var since)) _greetedSince[member] = now;
-        else if (now - since >= Patience)
+        else if (now - since >= ReplyTimeout)
         {
             node.Log.NoAnswerToHello(member, now - since);
             _greetedSince[member] = now;

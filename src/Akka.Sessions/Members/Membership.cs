@@ -7,10 +7,10 @@ namespace Akka.Sessions.Members;
 /// </remarks>
 internal sealed class Membership(ManagerSurroundings node)
 {
-    private static readonly TimeSpan JoinPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(10);
 
     // Without seed nodes a bootstrap may be at work, which watches for some seconds which nodes there are.
-    private static readonly TimeSpan BootstrapPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BootstrapTimeout = TimeSpan.FromSeconds(30);
 
     private DateTimeOffset _aloneSince = node.Now;
     private bool _hasJoined;
@@ -42,10 +42,10 @@ internal sealed class Membership(ManagerSurroundings node)
     // Only for the first join: leaving and removal are logged elsewhere.
     public void OnTime()
     {
-        var patience = node.SeedNodes.Length == 0 ? BootstrapPatience : JoinPatience;
-        if (_hasJoined || node.Board.IsStopping || node.Now - _aloneSince < patience) return;
-        if (node.SeedNodes.Length == 0) node.Log.NoSeedNodes(patience, node.Self.Address);
-        else node.Log.NotInCluster(patience, node.SeedNodes, node.Self.Address);
+        var timeout = node.SeedNodes.Length == 0 ? BootstrapTimeout : JoinTimeout;
+        if (_hasJoined || node.Board.IsStopping || node.Now - _aloneSince < timeout) return;
+        if (node.SeedNodes.Length == 0) node.Log.NoSeedNodes(timeout, node.Self.Address);
+        else node.Log.NotInCluster(timeout, node.SeedNodes, node.Self.Address);
         _aloneSince = node.Now;
     }
 }

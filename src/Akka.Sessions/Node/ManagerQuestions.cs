@@ -10,13 +10,13 @@ internal static class ManagerQuestions
     /// <param name="node">The node.</param>
     /// <param name="question">Makes the message that carries the answer back.</param>
     /// <param name="otherwise">The answer if the manager has stopped.</param>
-    /// <param name="patience">How long the manager may take.</param>
+    /// <param name="timeout">How long the manager may take.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public static async Task<T> AskAsync<T>(
         this SessionNode node,
         Func<TaskCompletionSource<T>, object> question,
         T otherwise,
-        TimeSpan patience,
+        TimeSpan timeout,
         CancellationToken cancellationToken)
     {
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -25,7 +25,7 @@ internal static class ManagerQuestions
         // only one of them.
         for (var step = 0; step < Steps && !answer.Task.IsCompleted && !node.IsStopped; step++)
         {
-            Task answered = answer.Task.WaitAsync(patience * 2 / Steps, node.Clock, cancellationToken);
+            Task answered = answer.Task.WaitAsync(timeout * 2 / Steps, node.Clock, cancellationToken);
             await answered.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!answer.Task.IsCompleted) cancellationToken.ThrowIfCancellationRequested();
         }

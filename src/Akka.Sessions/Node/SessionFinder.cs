@@ -84,11 +84,11 @@ internal static class SessionFinder
     private static async Task<CacheAnswer> AskCacheAsync(
         SessionNode node, CacheKeeper keeper, SessionId id, CancellationToken cancellationToken)
     {
-        var patience = node.Settings.Lookup.Limits.Timeout;
-        for (; ; await Task.Delay(patience / 4, node.Clock, cancellationToken))
+        var timeLimit = node.Settings.Lookup.Limits.Timeout;
+        for (; ; await Task.Delay(timeLimit / 4, node.Clock, cancellationToken))
         {
             var answer = await keeper.FindAsync(id, cancellationToken);
-            if (answer.IsCertain || !IsStarting(node) || keeper.HasHungFor(patience * 3)) return answer;
+            if (answer.IsCertain || !IsStarting(node) || keeper.HasHungFor(timeLimit * 3)) return answer;
         }
     }
 

@@ -10,7 +10,7 @@ namespace Akka.Sessions.Node;
 internal sealed class SessionNode
 {
     public const string ManagerName = "akka-sessions";
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private volatile bool _isStopped;
     private volatile bool _isRemoved;
@@ -185,8 +185,8 @@ internal sealed class SessionNode
     {
         try
         {
-            using var patience = new CancellationTokenSource(Settings.DrainTimeout, Clock);
-            await DrainAsync(patience.Token);
+            using var timeout = new CancellationTokenSource(Settings.DrainTimeout, Clock);
+            await DrainAsync(timeout.Token);
         }
         catch (Exception e) when (e is OperationCanceledException or SessionsStoppedException)
         {
@@ -225,12 +225,12 @@ internal sealed class SessionNode
         if (Keeper is not null) await Keeper.StopAsync();
         try
         {
-            await Actor.GracefulStop(StopPatience);
+            await Actor.GracefulStop(StopTimeout);
             Events.Close();
         }
         catch (OperationCanceledException)
         {
-            Log.NotStopped(StopPatience);
+            Log.NotStopped(StopTimeout);
         }
     }
 

@@ -10,7 +10,7 @@ namespace Akka.Sessions.Node;
 /// <remarks>Whoever needs a key may block a thread, so nothing here continues in the caller's context.</remarks>
 internal sealed class SharedKeyRing : ISharedKeyRing
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
@@ -89,7 +89,7 @@ internal sealed class SharedKeyRing : ISharedKeyRing
             if (!Known.IsEmpty || makesFirst) return new(Known, IsCertain: true);
             if (isLate && standing.IsUp) return new([], IsCertain: false);
             if (isLate) throw new TimeoutException(
-                $"This node has not joined its cluster within {Patience}, so it cannot get the keys that the nodes share. "
+                $"This node has not joined its cluster within {JoinTimeout}, so it cannot get the keys that the nodes share. "
                 + "The health check 'ready' says what is missing.");
         }
     }
@@ -99,7 +99,7 @@ internal sealed class SharedKeyRing : ISharedKeyRing
     private bool HasWaited(bool isUp, TimeProvider clock)
     {
         if (_wait is not { } wait || wait.IsUp != isUp) _wait = wait = (isUp, clock.GetTimestamp());
-        return clock.GetElapsedTime(wait.Since) >= Patience;
+        return clock.GetElapsedTime(wait.Since) >= JoinTimeout;
     }
 
     // Other members may have sent the keys before this one is up. If no majority answers, the keys that are here have to do.

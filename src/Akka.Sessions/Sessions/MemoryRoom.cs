@@ -41,7 +41,7 @@ internal sealed class MemoryRoom
     private const int StepParts = 20;
 
     // How long a collection may take that was asked for.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CollectionTimeout = TimeSpan.FromSeconds(5);
 
     // Ended sessions are garbage, and while most requests are refused, nothing else may cause a collection.
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(30);
@@ -94,7 +94,7 @@ internal sealed class MemoryRoom
         // Garbage is no reason to refuse anybody.
         _here = RoomBeside(Use.Needed, percent);
         var waited = now - _askedAt;
-        if (waited < Patience && Use.Needed == _asked.Needed) return;
+        if (waited < CollectionTimeout && Use.Needed == _asked.Needed) return;
         if (waited < LookAgain && Use.Used - Use.Needed < Use.Limit / StepParts) return;
         (_asked, _askedAt) = (Use, now);
         heap.Collect();

@@ -11,7 +11,7 @@ namespace Akka.Sessions.Settings;
 internal sealed class SettingsReader(Config config, string section, IReadOnlyDictionary<string, object?>? code = null)
 {
     // The time runs on while the thread waits for a processor, and then a valid name would be refused.
-    private static readonly TimeSpan MatchPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(2);
 
     public string Text(string key) => Said(key)?.ToString() ?? config.GetString(Path(key)) ?? "";
 
@@ -56,7 +56,7 @@ internal sealed class SettingsReader(Config config, string section, IReadOnlyDic
         if (Text(key).Length == 0) throw Refused(key, expected, inner: null);
         try
         {
-            return new Regex($@"\A(?:{Text(key)})\z", RegexOptions.CultureInvariant, MatchPatience);
+            return new Regex($@"\A(?:{Text(key)})\z", RegexOptions.CultureInvariant, MatchTimeout);
         }
         catch (ArgumentException e)
         {

@@ -102,10 +102,10 @@ public sealed class CircuitTests
 
     private static Task ShowsAsync(IPage page, int quantity) =>
         Expect(page.Locator("output"))
-            .ToHaveTextAsync(quantity.ToString(CultureInfo.InvariantCulture), new() { Timeout = OpenCircuits.Patience });
+            .ToHaveTextAsync(quantity.ToString(CultureInfo.InvariantCulture), new() { Timeout = OpenCircuits.Timeout });
 
     private static Task IsOverAsync(IPage page) =>
-        Expect(page.Locator("p")).ToHaveTextAsync("Your session is over.", new() { Timeout = OpenCircuits.Patience });
+        Expect(page.Locator("p")).ToHaveTextAsync("Your session is over.", new() { Timeout = OpenCircuits.Timeout });
 
     // The page shows a change when its own node has it: a little before the commit is done.
     private static Task ReadsAsync(IPage page, CircuitNode node, string quantity) =>

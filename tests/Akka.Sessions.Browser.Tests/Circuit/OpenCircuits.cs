@@ -10,7 +10,7 @@ namespace Akka.Sessions.Browser.Tests.Circuit;
 internal sealed class OpenCircuits : IAsyncDisposable
 {
     /// <summary>In milliseconds: for what a browser does on a busy machine.</summary>
-    public const float Patience = 120_000;
+    public const float Timeout = 120_000;
 
     private readonly EphemeralDataProtectionProvider _keys = new();
     private readonly LogLines _log = new();
@@ -45,7 +45,7 @@ internal sealed class OpenCircuits : IAsyncDisposable
             () => string.Join('\n', circuits.Log));
         circuits._playwright = await Playwright.CreateAsync();
         circuits._browser = await circuits._playwright.Chromium.LaunchAsync(
-            new() { ExecutablePath = Debian.Find(OpenShops.Program), Args = OpenShops.Arguments, Timeout = Patience });
+            new() { ExecutablePath = Debian.Find(OpenShops.Program), Args = OpenShops.Arguments, Timeout = Timeout });
         return circuits;
     }
 
@@ -53,10 +53,10 @@ internal sealed class OpenCircuits : IAsyncDisposable
     public async Task<IPage> VisitAsync(CircuitNode node)
     {
         var somebody = await _browser!.NewContextAsync();
-        somebody.SetDefaultTimeout(Patience);
+        somebody.SetDefaultTimeout(Timeout);
         var page = await somebody.NewPageAsync();
         await page.GotoAsync(node.At("/"));
-        await Assertions.Expect(page.Locator("button")).ToBeEnabledAsync(new() { Timeout = Patience });
+        await Assertions.Expect(page.Locator("button")).ToBeEnabledAsync(new() { Timeout = Timeout });
         return page;
     }
 

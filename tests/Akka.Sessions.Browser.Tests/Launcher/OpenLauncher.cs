@@ -13,7 +13,7 @@ internal sealed class OpenLauncher : IAsyncDisposable
 {
     private const int Shops = 2;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("launcher-");
     private readonly ConcurrentQueue<string> _said = new();
@@ -77,8 +77,8 @@ internal sealed class OpenLauncher : IAsyncDisposable
 
     public async Task<int> ExitAsync()
     {
-        using var patience = new CancellationTokenSource(Patience);
-        return await Process.ExitAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(Timeout);
+        return await Process.ExitAsync(timeout.Token);
     }
 
     public async ValueTask DisposeAsync()

@@ -15,7 +15,7 @@ namespace Akka.Sessions.Browser.Tests.Order;
 internal sealed class OrderSite : IAsyncDisposable
 {
     /// <summary>In milliseconds: for what a browser does on a busy machine.</summary>
-    public const float Patience = 120_000;
+    public const float Timeout = 120_000;
 
     private const string Host = "127.0.0.1";
     private const int Count = 2;
@@ -44,7 +44,7 @@ internal sealed class OrderSite : IAsyncDisposable
         site.StartBalancer();
         site._playwright = await Playwright.CreateAsync();
         site._browser = await site._playwright.Chromium.LaunchAsync(
-            new() { ExecutablePath = Debian.Find(OpenShops.Program), Args = OpenShops.Arguments, Timeout = Patience });
+            new() { ExecutablePath = Debian.Find(OpenShops.Program), Args = OpenShops.Arguments, Timeout = Timeout });
         await site.UntilAllAreReadyAsync();
         return site;
     }
@@ -53,10 +53,10 @@ internal sealed class OrderSite : IAsyncDisposable
     public async Task<IPage> VisitAsync()
     {
         var somebody = await _browser!.NewContextAsync();
-        somebody.SetDefaultTimeout(Patience);
+        somebody.SetDefaultTimeout(Timeout);
         var page = await somebody.NewPageAsync();
         await page.GotoAsync(string.Create(CultureInfo.InvariantCulture, $"http://{Host}:{_port}/"));
-        await Assertions.Expect(page.Locator("#send")).ToBeEnabledAsync(new() { Timeout = Patience });
+        await Assertions.Expect(page.Locator("#send")).ToBeEnabledAsync(new() { Timeout = Timeout });
         return page;
     }
 
@@ -79,10 +79,10 @@ internal sealed class OrderSite : IAsyncDisposable
     /// <summary>Returns when the page has its circuit on another node than that.</summary>
     public async Task GoesOnElsewhereAsync(IPage page, int node)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMilliseconds(Patience));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(Timeout));
         while (await NodeOfAsync(page) == node)
         {
-            Assert.False(patience.IsCancellationRequested, $"The page goes on nowhere.\n{Log}");
+            Assert.False(timeout.IsCancellationRequested, $"The page goes on nowhere.\n{Log}");
             await Task.Delay(100);
         }
     }
@@ -116,7 +116,7 @@ internal sealed class OrderSite : IAsyncDisposable
                 "--environment=Development",
                 string.Create(CultureInfo.InvariantCulture, $"--urls=http://{Host}:{_ports[at]}"),
                 $"--AkkaSessions:Nodes={string.Join(", ", _clusterPorts.Select(port => $"{Host}:{port}"))}",
-                $"--AkkaSessions:Hocon={PatientNodes.Hocon}{Together}",
+                $"--AkkaSessions:Hocon={LongTimeouts.Hocon}{Together}",
             ],
             program,
             log));

@@ -36,15 +36,15 @@ public sealed class OrderTests
         site.Kill(node);
 
         await site.GoesOnElsewhereAsync(page, node);
-        await Expect(page.Locator("#name")).ToHaveValueAsync("", new() { Timeout = OrderSite.Patience });
-        await Expect(page.Locator("#send")).ToBeEnabledAsync(new() { Timeout = OrderSite.Patience });
+        await Expect(page.Locator("#name")).ToHaveValueAsync("", new() { Timeout = OrderSite.Timeout });
+        await Expect(page.Locator("#send")).ToBeEnabledAsync(new() { Timeout = OrderSite.Timeout });
         await page.Locator("#name").FillAsync("Eve");
         await page.Locator("#send").ClickAsync();
         await ShowsAsync(page, "To Eve,");
     }
 
     private static Task ShowsAsync(IPage page, string text) =>
-        Expect(page.Locator("output")).ToHaveTextAsync(text, new() { Timeout = OrderSite.Patience });
+        Expect(page.Locator("output")).ToHaveTextAsync(text, new() { Timeout = OrderSite.Timeout });
 }
 
 /// <summary>A test that needs a browser and a balancer; skipped, with the reason, where one of them cannot be had.</summary>

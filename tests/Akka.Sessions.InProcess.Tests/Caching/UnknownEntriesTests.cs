@@ -10,7 +10,7 @@ namespace Akka.Sessions.InProcess.Tests.Caching;
 /// <summary>A node that cannot know yet what the cache has never says that there is nothing.</summary>
 public sealed class UnknownEntriesTests
 {
-    private const string Patient = "akka.sessions.lookup.timeout = 1 m";
+    private const string LongTimeouts = "akka.sessions.lookup.timeout = 1 m";
 
     [Theory]
     [InlineData("")]
@@ -80,10 +80,10 @@ public sealed class UnknownEntriesTests
         using var there = On(cluster[0]);
         await there.SetStringAsync(AllTags, "then");
         using var here = On(cluster.Start(1));
-        using var patience = new CancellationTokenSource();
+        using var timeout = new CancellationTokenSource();
 
-        var reading = here.GetStringAsync(AllTags, patience.Token);
-        await patience.CancelAsync();
+        var reading = here.GetStringAsync(AllTags, timeout.Token);
+        await timeout.CancelAsync();
 
         Assert.Equal("then", await reading);
     }
@@ -117,7 +117,7 @@ public sealed class UnknownEntriesTests
     [Fact]
     public async Task A_node_that_reaches_nobody_for_a_moment_reads_when_it_does_again()
     {
-        await using var cluster = await SessionCluster.StartOnNetworkAsync(4, "akka.sessions.copies = 2\n" + Patient);
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(4, "akka.sessions.copies = 2\n" + LongTimeouts);
         using var cache = On(cluster[0]);
         var keys = Enumerable.Range(0, 1000).Select(at => $"key {at}")
             .Where(key => !cluster[0].Sessions.Board.Standing.Placement.Holds(cluster[0].Id, CacheKey.IdOf(CacheKey.Of(key).Shelf)))

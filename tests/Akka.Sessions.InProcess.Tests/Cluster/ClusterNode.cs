@@ -59,9 +59,9 @@ internal sealed class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>As the host does it: drained, out of the cluster, ended.</summary>
-    public async Task LeaveAsync(TimeSpan patience)
+    public async Task LeaveAsync(TimeSpan timeout)
     {
-        await _runner.DrainAsync(patience, CancellationToken.None);
+        await _runner.DrainAsync(timeout, CancellationToken.None);
         await _runner.LeaveAsync(served: Task.CompletedTask)!;
         _loggers.Dispose();
     }

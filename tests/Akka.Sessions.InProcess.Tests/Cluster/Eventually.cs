@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Akka.Sessions.InProcess.Tests.Cluster;
 
-/// <summary>Waits for a condition. The patience is for broken code only: no test relies on how long anything takes.</summary>
+/// <summary>Waits for a condition. The timeout is for broken code only: no test relies on how long anything takes.</summary>
 internal static class Eventually
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     public static Task HoldsAsync(string what, Func<bool> condition) => HoldsAsync(what, () => ValueTask.FromResult(condition()));
@@ -19,7 +19,7 @@ internal static class Eventually
         var started = Stopwatch.GetTimestamp();
         while (!await condition())
         {
-            if (Stopwatch.GetElapsedTime(started) > Patience) throw new TimeoutException($"Never seen: {what()}");
+            if (Stopwatch.GetElapsedTime(started) > Timeout) throw new TimeoutException($"Never seen: {what()}");
             await Task.Delay(Pause);
         }
     }

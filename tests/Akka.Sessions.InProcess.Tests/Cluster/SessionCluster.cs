@@ -145,11 +145,11 @@ internal sealed class SessionCluster : IAsyncDisposable
     }
 
     /// <param name="index">Of the node that is stopped as the host does it.</param>
-    /// <param name="patience">Of that host; two minutes unless a test says otherwise.</param>
-    public async Task LeaveAsync(int index, TimeSpan? patience = null)
+    /// <param name="timeout">Of that host; two minutes unless a test says otherwise.</param>
+    public async Task LeaveAsync(int index, TimeSpan? timeout = null)
     {
         var node = this[index];
-        await node.LeaveAsync(patience ?? TimeSpan.FromMinutes(2));
+        await node.LeaveAsync(timeout ?? TimeSpan.FromMinutes(2));
         _nodes[index] = null;
     }
 
@@ -203,11 +203,11 @@ internal sealed class SessionCluster : IAsyncDisposable
         var ports = _network?.Ports ?? _ports;
         // The first seed founds a cluster when nobody answers it. Later there is one, however long its members take to answer. The others
         // ask once in that time, and found none.
-        var patience = _isFounded && index == 0 ? "30 s" : "1 s";
+        var timeout = _isFounded && index == 0 ? "30 s" : "1 s";
         return $$"""
             akka.remote.dot-netty.tcp { port = {{_ports[index]}}, public-hostname = "127.0.0.1", public-port = {{ports[index]}} }
             {{SeedsFrom(0)}}
-            akka.cluster.seed-node-timeout = {{patience}}
+            akka.cluster.seed-node-timeout = {{timeout}}
             """;
     }
 }

@@ -10,7 +10,7 @@ namespace Akka.Sessions.InProcess.Tests.Members;
 /// <summary>Sessions that start and stop with a host, and what a person reads when they cannot.</summary>
 public sealed class HostTests
 {
-    private const string PatientLoggers = "akka.logger-startup-timeout = 2 m";
+    private const string LongLoggerTimeout = "akka.logger-startup-timeout = 2 m";
 
     [Fact]
     public async Task A_host_starts_its_own_actor_system_and_ends_it_last()
@@ -53,7 +53,7 @@ public sealed class HostTests
     public async Task An_actor_system_of_the_application_without_a_cluster_is_left_to_the_application()
     {
         var log = new RecordedLog();
-        using var system = ActorSystem.Create("local", PatientLoggers);
+        using var system = ActorSystem.Create("local", LongLoggerTimeout);
         using var host = HostWith(log, options => options.Hocon = OneNode(FreePorts.FindOne()), services => services.AddSingleton(system));
         await host.StartAsync();
         await Eventually.HoldsAsync("the host ready", () => host.Services.GetRequiredService<ISessionManager>().Status.IsReady);
@@ -73,7 +73,7 @@ public sealed class HostTests
             log, options => options.Hocon = OneNode(FreePorts.FindOne()), services => services.AddSingleton<ActorSystem>(_ => later!));
 
         await host.StartAsync();
-        later = ActorSystem.Create("local", PatientLoggers);
+        later = ActorSystem.Create("local", LongLoggerTimeout);
 
         Assert.True(log.Says("[3051]"), string.Join('\n', log.Lines));
         Assert.Same(later, host.Services.GetService<ActorSystem>());
@@ -240,7 +240,7 @@ public sealed class HostTests
     [Fact]
     public async Task An_actor_system_for_a_cluster_that_lacks_the_provider_is_refused_with_what_to_set()
     {
-        using var system = ActorSystem.Create("shop", PatientLoggers + "\nakka.cluster.roles = [web]");
+        using var system = ActorSystem.Create("shop", LongLoggerTimeout + "\nakka.cluster.roles = [web]");
 
         var refused = await RefusedAsync(_ => { }, services => services.AddSingleton(system));
 
@@ -283,7 +283,7 @@ public sealed class HostTests
     }
 
     private static string OneNode(int port, string system = "sessions") => $$"""
-        {{PatientLoggers}}
+        {{LongLoggerTimeout}}
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
         akka.cluster {
           seed-nodes = ["akka.tcp://{{system}}@127.0.0.1:{{port}}"]

@@ -72,7 +72,7 @@ public sealed class StopTests
         var (lost, stopped) = (cluster[0].Id, cluster[1].Id);
         await cluster.VanishAsync(0);
 
-        await cluster.LeaveAsync(1, patience: TimeSpan.FromSeconds(3));
+        await cluster.LeaveAsync(1, timeout: TimeSpan.FromSeconds(3));
 
         await Eventually.HoldsAsync("one less", () => !cluster[2].Manager.Status.Members.Contains(stopped));
         Assert.Contains(lost, cluster[2].Manager.Status.Members);

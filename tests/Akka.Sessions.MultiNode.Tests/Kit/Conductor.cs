@@ -13,7 +13,7 @@ namespace Akka.Remote.TestKit;
 /// </summary>
 internal sealed class Conductor : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly Player[] _players;
@@ -47,15 +47,15 @@ internal sealed class Conductor : IDisposable
         var port = ((IPEndPoint)_listener.LocalEndpoint).Port.ToString(CultureInfo.InvariantCulture);
         foreach (var player in _players) player.Start([spec, method, player.Index.ToString(CultureInfo.InvariantCulture), port]);
         _ = AcceptAsync();
-        using var patience = new CancellationTokenSource(Patience);
-        var ends = _players.Select(player => EndAsync(player, patience.Token));
+        using var timeout = new CancellationTokenSource(Timeout);
+        var ends = _players.Select(player => EndAsync(player, timeout.Token));
         await Task.WhenAll(ends);
         if (_players.Any(player => player.HasFailed)) Assert.Fail(string.Join('\n', _players.Select(player => player.Report())));
     }
 
-    private async Task EndAsync(Player player, CancellationToken patience)
+    private async Task EndAsync(Player player, CancellationToken timeout)
     {
-        await player.EndAsync(patience);
+        await player.EndAsync(timeout);
         // The others would wait for it at the next barrier.
         if (player.HasFailed) Tell(_players, $"failed {player.Role.Name} has ended");
         else Open();
@@ -192,11 +192,11 @@ internal sealed class Conductor : IDisposable
             _process!.Kill();
         }
 
-        public async Task EndAsync(CancellationToken patience)
+        public async Task EndAsync(CancellationToken timeout)
         {
             try
             {
-                await _process!.WaitForExitAsync(patience);
+                await _process!.WaitForExitAsync(timeout);
             }
             catch (OperationCanceledException)
             {

@@ -21,7 +21,7 @@ public class ThreeNodes : MultiNodeConfig
 /// <summary>The same on a network that can be cut, and nobody is removed.</summary>
 public sealed class ThreeNodesOnNetwork : ThreeNodes
 {
-    public ThreeNodesOnNetwork() => (CommonConfig, TestTransport) = (SessionsSpec.Patient, true);
+    public ThreeNodesOnNetwork() => (CommonConfig, TestTransport) = (SessionsSpec.LongTimeouts, true);
 }
 
 public sealed class FiveNodes : MultiNodeConfig

@@ -31,7 +31,7 @@ public sealed class NodeWithLives : MultiNodeConfig
 
 public sealed class ReconnectSpec : MultiNodeSpec
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     private readonly NodeWithLives _nodes;
 
@@ -67,9 +67,9 @@ public sealed class ReconnectSpec : MultiNodeSpec
         if (life > 0)
         {
             await TestConductor.Exit(_nodes.Lives[life - 1], 0);
-            using var patience = new CancellationTokenSource(Patience);
+            using var timeout = new CancellationTokenSource(Timeout);
             // The conductor may hear of the end before the port is closed.
-            while (!IsFree(self.Port!.Value)) await Task.Delay(1, patience.Token);
+            while (!IsFree(self.Port!.Value)) await Task.Delay(1, timeout.Token);
             var hocon = ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp.port = {self.Port}");
             system = ActorSystem.Create(Sys.Name, hocon.WithFallback(Sys.Settings.Config));
         }
@@ -77,7 +77,7 @@ public sealed class ReconnectSpec : MultiNodeSpec
         var ear = Open(system);
         var speaking = SpeakAsync(ear, other, stop);
         // The answer comes on a connection of the other's choice.
-        Assert.True(await ear.Ask<bool>(Question.IsAnswered, Patience, CancellationToken.None));
+        Assert.True(await ear.Ask<bool>(Question.IsAnswered, Timeout, CancellationToken.None));
         return speaking;
     }
 

@@ -13,7 +13,7 @@ namespace Akka.Sessions.MultiNode.Tests.Specs;
 public abstract class SessionsSpec(MultiNodeConfig config, Type type) : MultiNodeSpec(config, type)
 {
     // Nothing that is waited for is given up because the machine is busy.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     private ActorSystem? _restarted;
     private IHost? _host;
@@ -39,7 +39,7 @@ public abstract class SessionsSpec(MultiNodeConfig config, Type type) : MultiNod
         """);
 
     /// <summary>The same, and nobody is removed.</summary>
-    internal static Config Patient { get; } =
+    internal static Config LongTimeouts { get; } =
         ConfigurationFactory.ParseString("akka.cluster.downing-provider-class = \"\"").WithFallback(Hasty);
 
     protected ISessionManager Sessions => _host!.Services.GetRequiredService<ISessionManager>();
@@ -74,7 +74,7 @@ public abstract class SessionsSpec(MultiNodeConfig config, Type type) : MultiNod
 
     protected static async Task UntilAsync(Func<bool> condition)
     {
-        for (var left = Patience; !condition(); left -= TimeSpan.FromMilliseconds(20))
+        for (var left = Timeout; !condition(); left -= TimeSpan.FromMilliseconds(20))
         {
             if (left < TimeSpan.Zero) throw new TimeoutException("What was waited for has not come.");
             await Task.Delay(20);
@@ -97,7 +97,7 @@ public abstract class SessionsSpec(MultiNodeConfig config, Type type) : MultiNod
     protected async Task SeesAsync(string session, string name, string value)
     {
         string? seen = null;
-        for (var left = Patience; (seen = await ReadAsync(session, name)) != value; left -= TimeSpan.FromMilliseconds(20))
+        for (var left = Timeout; (seen = await ReadAsync(session, name)) != value; left -= TimeSpan.FromMilliseconds(20))
         {
             if (left < TimeSpan.Zero) throw new TimeoutException($"'{name}' of '{session}' is '{seen}' and not '{value}'.");
             await Task.Delay(20);

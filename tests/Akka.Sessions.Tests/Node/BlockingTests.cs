@@ -6,7 +6,7 @@ namespace Akka.Sessions.Tests.Node;
 public sealed class BlockingTests
 {
     private const int Calls = 20;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     [Fact]
     public async Task Each_blocked_thread_of_the_pool_is_replaced_until_it_goes_on()
@@ -15,7 +15,7 @@ public sealed class BlockingTests
         var answer = new TaskCompletionSource<int>();
         var calls = Enumerable.Range(0, Calls).Select(_ => Task.Run(() => Blocking.Wait(answer.Task))).ToArray();
 
-        Assert.True(SpinWait.SpinUntil(() => Least() == usual + Calls, Patience), "There is another thread for each.");
+        Assert.True(SpinWait.SpinUntil(() => Least() == usual + Calls, Timeout), "There is another thread for each.");
         answer.SetResult(7);
 
         Assert.All(await Task.WhenAll(calls), result => Assert.Equal(7, result));
@@ -28,7 +28,7 @@ public sealed class BlockingTests
         ThreadPool.GetMinThreads(out var usual, out var ports);
         var answer = new TaskCompletionSource();
         var call = Task.Run(() => Blocking.Wait(answer.Task));
-        Assert.True(SpinWait.SpinUntil(() => Least() == usual + 1, Patience), "There is another thread.");
+        Assert.True(SpinWait.SpinUntil(() => Least() == usual + 1, Timeout), "There is another thread.");
         try
         {
             Assert.True(ThreadPool.SetMinThreads(usual + 5, ports));

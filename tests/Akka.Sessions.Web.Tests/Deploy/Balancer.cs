@@ -12,7 +12,7 @@ namespace Akka.Sessions.Web.Tests.Deploy;
 
 /// <summary>
 /// A balancer that runs with a file of <c>deploy/</c> as it stands there, with the lines that end TLS, but for the addresses and the
-/// patience. It ends with the test, and nothing else does.
+/// timeout. It ends with the test, and nothing else does.
 /// </summary>
 internal sealed class Balancer : IAsyncDisposable
 {

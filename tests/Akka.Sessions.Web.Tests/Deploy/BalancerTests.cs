@@ -10,7 +10,7 @@ namespace Akka.Sessions.Web.Tests.Deploy;
 /// </summary>
 public sealed class BalancerTests
 {
-    private const int Patience = 5000;
+    private const int MaxRequests = 5000;
 
     [DebianFact("haproxy", "haproxy")]
     public async Task Behind_HAProxy_a_browser_stays_with_its_node_until_that_drains_and_with_the_next_until_that_stops()
@@ -91,7 +91,7 @@ public sealed class BalancerTests
     private static async Task AllAreInServiceAsync(Balancer balancer, WebCluster cluster)
     {
         var seen = new HashSet<string>(StringComparer.Ordinal);
-        for (var i = 0; i < Patience && seen.Count < cluster.Nodes.Count; i++)
+        for (var i = 0; i < MaxRequests && seen.Count < cluster.Nodes.Count; i++)
         {
             using var stranger = balancer.Visit();
             var answer = await stranger.GetAsync();
@@ -124,7 +124,7 @@ public sealed class BalancerTests
 
         public async Task LeavesAsync(string route)
         {
-            for (var i = 0; i < Patience; i++)
+            for (var i = 0; i < MaxRequests; i++)
             {
                 if (await NextAsync() is { } other && other != route) return;
                 await Task.Delay(10);

@@ -6,7 +6,7 @@ namespace Akka.Sessions.Web.Tests.Deploy;
 /// <summary>Programs of Debian's packages: those that are there, and those that this run may install, once.</summary>
 internal static class Debian
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
     private static readonly string[] Folders = ["/usr/sbin", "/usr/local/sbin", "/usr/bin", "/usr/local/bin"];
     private static readonly ConcurrentDictionary<string, Lazy<string?>> Reasons = new(StringComparer.Ordinal);
 
@@ -49,9 +49,9 @@ internal static class Debian
         process.StandardInput.Close();
         _ = process.StandardOutput.ReadToEndAsync();
         var errors = process.StandardError.ReadToEndAsync();
-        if (process.WaitForExit(Patience)) return errors.Result;
+        if (process.WaitForExit(Timeout)) return errors.Result;
         process.Kill(entireProcessTree: true);
-        return $"it took longer than {Patience}";
+        return $"it took longer than {Timeout}";
     }
 }
 

@@ -25,9 +25,9 @@ public sealed class HubsBehindBalancerTests
     [Theory]
     [InlineData("haproxy", "haproxy.cfg", @"timeout server (\d+)m")]
     [InlineData("nginx", "akka-sessions.conf", @"proxy_read_timeout (\d+)m")]
-    public void A_connection_that_has_nothing_to_say_is_not_cut(string folder, string file, string patience)
+    public void A_connection_that_has_nothing_to_say_is_not_cut(string folder, string file, string timeout)
     {
-        var minutes = Regex.Match(Pages.Read("deploy", folder, file), patience, RegexOptions.None, TimeSpan.FromSeconds(10)).Groups[1].Value;
+        var minutes = Regex.Match(Pages.Read("deploy", folder, file), timeout, RegexOptions.None, TimeSpan.FromSeconds(10)).Groups[1].Value;
 
         var longest = new HttpConnectionDispatcherOptions().LongPolling.PollTimeout;
         Assert.True(TimeSpan.FromMinutes(int.Parse(minutes, CultureInfo.InvariantCulture)) > longest);

@@ -9,8 +9,8 @@ public sealed class HungNodeTests
 {
     private const int Silence = 5;
 
-    // Less than the balancer's patience with a node that is at work.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    // Less than the balancer's timeout with a node that is at work.
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     [DebianFact("haproxy", "haproxy")]
     public async Task What_waits_for_a_node_that_hangs_is_answered_by_another_if_it_changes_nothing()
@@ -19,7 +19,7 @@ public sealed class HungNodeTests
         await using var second = await Node.StartAsync("node2");
         await using var third = await Node.StartAsync("node3");
         await using var balancer = await Balancer.HaProxyAsync([hung.Address, second.Address, third.Address], Silence);
-        using var client = new HttpClient { BaseAddress = balancer.Address, Timeout = Patience };
+        using var client = new HttpClient { BaseAddress = balancer.Address, Timeout = WaitTimeout };
         // Bound to its node, which is at work for as long as the others wait.
         var slow = AskAsync(client, HttpMethod.Get, "/slow", "node2");
         await second.IsAtWork;
@@ -42,13 +42,13 @@ public sealed class HungNodeTests
         await using var second = await Node.StartAsync("node2");
         await using var third = await Node.StartAsync("node3");
         await using var balancer = await Balancer.HaProxyAsync([drained.Address, second.Address, third.Address]);
-        using var client = new HttpClient { BaseAddress = balancer.Address, Timeout = Patience };
+        using var client = new HttpClient { BaseAddress = balancer.Address, Timeout = WaitTimeout };
         var slow = AskAsync(client, HttpMethod.Get, "/slow", "node1");
         await drained.IsAtWork;
 
         drained.IsReady = false;
-        using var patience = new CancellationTokenSource(Patience);
-        while (await AskAsync(client, HttpMethod.Get, "/", "node1") == "200 node1") await Task.Delay(10, patience.Token);
+        using var timeout = new CancellationTokenSource(WaitTimeout);
+        while (await AskAsync(client, HttpMethod.Get, "/", "node1") == "200 node1") await Task.Delay(10, timeout.Token);
 
         Assert.False(slow.IsCompleted, "It is at work.");
         drained.Finish();

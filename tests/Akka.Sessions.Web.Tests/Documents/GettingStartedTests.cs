@@ -16,7 +16,7 @@ public sealed partial class GettingStartedTests
     private const string Nodes = "\"Nodes\": \"127.0.0.1:";
 
     // For a machine that is busy: no node is taken for dead, or founds a cluster of its own, because the others are slow.
-    private const string Patience =
+    private const string LongTimeouts =
         "\"Hocon\": \"akka { logger-startup-timeout = 2m, cluster { seed-node-timeout = 10s, failure-detector.acceptable-heartbeat-pause = 20s }, "
         + "sessions { commit-timeout = 1m, lookup { timeout = 20s, token-timeout = 20s } } }\", ";
 
@@ -85,7 +85,7 @@ public sealed partial class GettingStartedTests
     {
         Assert.All([Package, Nodes], text => Assert.Single(Regex.Matches(page, Regex.Escape(text))));
         return page
-            .Replace(Nodes, Patience + Nodes, StringComparison.Ordinal)
+            .Replace(Nodes, LongTimeouts + Nodes, StringComparison.Ordinal)
             .Replace(Package, $"dotnet add reference \"{OwnBuild.Web}\"\n", StringComparison.Ordinal)
             .Replace("bin/Debug/", $"bin/{OwnBuild.Configuration}/", StringComparison.Ordinal);
     }

@@ -22,10 +22,10 @@ internal sealed class Job : IAsyncDisposable
 
     /// <summary>Waits for its end.</summary>
     /// <exception cref="InvalidOperationException">It ended with an error.</exception>
-    public async Task<string> OutputAsync(TimeSpan patience)
+    public async Task<string> OutputAsync(TimeSpan timeout)
     {
-        using var patienceEnded = new CancellationTokenSource(patience);
-        var exitCode = await _process.ExitAsync(patienceEnded.Token);
+        using var timedOut = new CancellationTokenSource(timeout);
+        var exitCode = await _process.ExitAsync(timedOut.Token);
         return exitCode == 0 ? string.Join('\n', _log.Tail) : throw new InvalidOperationException($"It ended with {exitCode}.\n{this}");
     }
 

@@ -6,7 +6,7 @@ namespace Akka.Sessions.Web.Tests.Documents;
 /// <summary>Somebody who does what a page says, block after block, and looks whether they see what it shows.</summary>
 internal sealed class PageReader : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     public Terminal Terminal { get; } = new();
@@ -40,11 +40,11 @@ internal sealed class PageReader : IAsyncDisposable
 
     private async Task DoAsync(CodeBlock commands, CodeBlock? shown)
     {
-        var (since, isPatient) = (Stopwatch.StartNew(), commands.Argument == "until");
+        var (since, repeats) = (Stopwatch.StartNew(), commands.Argument == "until");
         var seen = await DoAsync(commands);
         while (shown is not null && Lines(seen) != Lines(shown.Text))
         {
-            if (!isPatient || since.Elapsed > Patience)
+            if (!repeats || since.Elapsed > Timeout)
                 Assert.Fail($"{shown} shows\n{Lines(shown.Text)}\nand what was seen is\n{Lines(seen)}\n{Terminal}");
             await Task.Delay(Pause);
             seen = await DoAsync(commands);

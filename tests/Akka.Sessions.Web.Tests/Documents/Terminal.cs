@@ -9,7 +9,7 @@ namespace Akka.Sessions.Web.Tests.Documents;
 /// </summary>
 internal sealed partial class Terminal : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("akka-sessions-page-");
     private readonly List<Job> _jobs = [];
@@ -44,7 +44,7 @@ internal sealed partial class Terminal : IAsyncDisposable
                 _jobs.Add(new(arguments, _folder, PathOf(log)));
                 return "";
             case ["dotnet", .. var arguments]:
-                await using (var job = new Job(arguments, _folder, PathOf("command.log"))) return await job.OutputAsync(Patience);
+                await using (var job = new Job(arguments, _folder, PathOf("command.log"))) return await job.OutputAsync(Timeout);
             case ["kill", "-9", ['%', .. var number]]:
                 await _jobs[int.Parse(number, CultureInfo.InvariantCulture) - 1].KillAsync();
                 return "";

@@ -4,7 +4,7 @@ namespace Akka.Sessions.Web.Tests.Fakes;
 
 internal static class Eventually
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Waits for a condition; gives up only where something hangs, and then says how things stand.</summary>
     public static Task TrueAsync(Func<bool> condition, Func<string>? describe = null) =>
@@ -16,7 +16,7 @@ internal static class Eventually
         var watch = Stopwatch.StartNew();
         while (!await condition())
         {
-            Assert.True(watch.Elapsed < Patience, $"The condition did not become true. {describe?.Invoke()}");
+            Assert.True(watch.Elapsed < Timeout, $"The condition did not become true. {describe?.Invoke()}");
             await Task.Delay(5);
         }
     }

@@ -61,12 +61,12 @@ public sealed class KeptInRedisTests : IDisposable
         await using var cluster = await StartAsync(redis, 2, options => options.Hocon = "akka.sessions.lookup.timeout = 200 ms");
         await redis.FreezeAsync();
         // Generous: waiting for the client of the cache, which takes 5 s each time, would take longer.
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
 
         for (var request = 0; request < 60; request++)
         {
             var stranger = cluster.Visit().WithSession(SessionId.New());
-            Assert.Equal("1", (await stranger.GetAsync(cluster.At(request % 2, "/")).WaitAsync(patience.Token)).Text);
+            Assert.Equal("1", (await stranger.GetAsync(cluster.At(request % 2, "/")).WaitAsync(timeout.Token)).Text);
         }
 
         await cluster.Nodes[0].StopAsync();

@@ -15,7 +15,7 @@ public sealed class ExclusiveSessionTests
     [Fact]
     public async Task A_hundred_exclusive_increments_through_three_nodes_make_a_hundred()
     {
-        await using var cluster = await WebCluster.StartAsync(3, http => IncrementAsync(http), BePatient);
+        await using var cluster = await WebCluster.StartAsync(3, http => IncrementAsync(http), UseLongTimeouts);
         var browser = await VisitAsync(cluster);
 
         var answers = await Task.WhenAll(Enumerable.Range(0, Increments).Select(
@@ -38,7 +38,7 @@ public sealed class ExclusiveSessionTests
             if (node != dying || count < Increments / 10) return;
             isHeld.TrySetResult();
             await isKilled.Task;
-        }), BePatient);
+        }), UseLongTimeouts);
         dying = new Uri(cluster.At(2, "/")).Authority;
         var browser = await VisitAsync(cluster);
         var (acknowledged, refused) = (new ConcurrentBag<int>(), new ConcurrentBag<string>());
@@ -58,7 +58,7 @@ public sealed class ExclusiveSessionTests
     }
 
     // A hundred wait at once, and the last one's turn comes late on a busy machine.
-    private static void BePatient(AkkaSessionsOptions options) => options.Hocon = "akka.sessions.exclusive.timeout = 1 m";
+    private static void UseLongTimeouts(AkkaSessionsOptions options) => options.Hocon = "akka.sessions.exclusive.timeout = 1 m";
 
     // As a client does that is told to come again, on a node that lives.
     private static async Task IncrementOnceAsync(

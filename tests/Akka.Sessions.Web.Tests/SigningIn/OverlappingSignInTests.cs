@@ -19,7 +19,7 @@ public sealed class OverlappingSignInTests
         var slow = new Slow();
         using var keys = new KeyFolder();
         await using var cluster = await WebCluster.StartAsync(
-            nodes, slow.ServeAsync, BePatient, services => Door.AddTo(services, keys.Folder));
+            nodes, slow.ServeAsync, UseLongTimeouts, services => Door.AddTo(services, keys.Folder));
         var mallory = cluster.Visit();
         await mallory.GetAsync(cluster.At(0, "/cart"));
         var ann = cluster.Visit().WithCookiesOf(mallory);
@@ -38,7 +38,7 @@ public sealed class OverlappingSignInTests
     }
 
     // The second sign-in may come later than the usual grace on a busy machine.
-    private static void BePatient(AkkaSessionsOptions options) =>
+    private static void UseLongTimeouts(AkkaSessionsOptions options) =>
         (options.CookieGrace, options.CommitLevel) = (TimeSpan.FromMinutes(10), CommitLevel.All);
 
     private sealed class Slow

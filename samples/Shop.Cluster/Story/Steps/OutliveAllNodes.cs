@@ -19,7 +19,7 @@ internal sealed class OutliveAllNodes : IStep
         var ordered = await ordering.PostAsync(stage.Nodes[0], "/api/checkout");
         Stage.Require(ordered.IsOk, $"{stage.Nodes[0].Name} answered {ordered} to the order");
 
-        await Task.Delay(PatientNodes.CacheInterval);
+        await Task.Delay(LongTimeouts.CacheInterval);
         foreach (var node in stage.Nodes) node.Kill();
         foreach (var node in stage.Nodes) await node.ExitAsync(CancellationToken.None);
         var since = Stopwatch.StartNew();

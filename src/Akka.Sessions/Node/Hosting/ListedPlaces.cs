@@ -11,7 +11,7 @@ namespace Akka.Sessions.Hosting;
 internal sealed class ListedPlaces
 {
     // A new container is known to the network when those that have asked before forget the answer.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ResolveTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly IReadOnlyList<NodeAddress> _list;
@@ -65,7 +65,7 @@ internal sealed class ListedPlaces
         for (var isFirst = true; ; isFirst = false)
         {
             var places = await FindAsync();
-            var isLate = _list.All(node => node.IsIp) || _clock.GetElapsedTime(begun) >= Patience;
+            var isLate = _list.All(node => node.IsIp) || _clock.GetElapsedTime(begun) >= ResolveTimeout;
             // Without an answer for the only name, a node can't know whether there are others.
             if (places.Count > 0 && (isLate || IsOverridden || _list.Count > 1 || Unanswered is []))
             {
@@ -74,7 +74,7 @@ internal sealed class ListedPlaces
             }
 
             if (isLate) throw new SessionSettingsException(await ExplainAsync(isFound: false));
-            if (isFirst) log.WaitingForName(Patience, await ExplainAsync(isFound: places.Count > 0));
+            if (isFirst) log.WaitingForName(ResolveTimeout, await ExplainAsync(isFound: places.Count > 0));
             await Task.Delay(Pause, _clock, cancellationToken);
         }
     }
@@ -151,9 +151,9 @@ internal sealed class ListedPlaces
         var nodes = found.SeenFrom(self);
         string[] addresses = [.. nodes.Select(node => $"{_scheme}://{_system}@{node}")];
         // Whoever starts on the same machine answers soon, or not at all.
-        var patience = nodes.All(node => TypedAddress.IsLoopback(node.Host)) ? "akka.cluster.seed-node-timeout = 2 s\n" : "";
+        var timeout = nodes.All(node => TypedAddress.IsLoopback(node.Host)) ? "akka.cluster.seed-node-timeout = 2 s\n" : "";
         var family = found.NeedsVersion6 ? $"{SystemRequirements.Version6Key} = on\n" : "";
-        return new(_system, patience + family + NodeConfig.OfSeveral)
+        return new(_system, timeout + family + NodeConfig.OfSeveral)
         {
             NeedsVersion6 = found.NeedsVersion6,
             Address = address,

@@ -140,8 +140,8 @@ internal static partial class Log
     [LoggerMessage(EventId = OfAkka, Message = "{Message} ({Source})")]
     public static partial void WrittenByAkka(this ILogger log, LogLevel level, string message, string source, Exception? cause);
 
-    [LoggerMessage(3027, LogLevel.Warning, "{Reason} Waiting up to {Patience}, since its names may not lead here yet")]
-    public static partial void WaitingForName(this ILogger log, TimeSpan patience, string reason);
+    [LoggerMessage(3027, LogLevel.Warning, "{Reason} Waiting up to {Timeout}, since its names may not lead here yet")]
+    public static partial void WaitingForName(this ILogger log, TimeSpan timeout, string reason);
 
     [LoggerMessage(3019, LogLevel.Warning,
         "The list of nodes leads to no address of this machine now, so nobody could reach {Self}. Another actor system is started when it does")]

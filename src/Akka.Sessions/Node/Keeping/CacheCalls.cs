@@ -21,18 +21,18 @@ internal sealed class CacheCalls(ISessionCache cache, TimeProvider clock)
     /// <summary>The cache has answered before, but nobody who has asked for so long.</summary>
     public bool HasHungFor(TimeSpan time) => Volatile.Read(ref _answeredAt) > 0 && _silence.LengthAt(clock.GetUptime()) >= time;
 
-    /// <exception cref="TimeoutException">The cache has not answered within <paramref name="patience"/>, or was silent before.</exception>
-    public Task<byte[]?> GetAsync(string key, TimeSpan patience, CancellationToken cancellationToken) =>
-        CallAsync(token => cache.GetAsync(key, token), isQuestion: true, patience, cancellationToken);
+    /// <exception cref="TimeoutException">The cache has not answered within <paramref name="timeout"/>, or was silent before.</exception>
+    public Task<byte[]?> GetAsync(string key, TimeSpan timeout, CancellationToken cancellationToken) =>
+        CallAsync(token => cache.GetAsync(key, token), isQuestion: true, timeout, cancellationToken);
 
     /// <summary>An exception may concern only this entry, for example one that is too big for the cache.</summary>
     /// <exception cref="TimeoutException">As <see cref="GetAsync"/>.</exception>
-    public Task SetAsync(string key, byte[] content, TimeSpan? lifetime, TimeSpan patience, CancellationToken cancellationToken) =>
-        CallAsync(token => DoneAsync(cache.SetAsync(key, content, lifetime, token)), isQuestion: false, patience, cancellationToken);
+    public Task SetAsync(string key, byte[] content, TimeSpan? lifetime, TimeSpan timeout, CancellationToken cancellationToken) =>
+        CallAsync(token => DoneAsync(cache.SetAsync(key, content, lifetime, token)), isQuestion: false, timeout, cancellationToken);
 
     /// <exception cref="TimeoutException">As <see cref="GetAsync"/>.</exception>
-    public Task RemoveAsync(string key, TimeSpan patience, CancellationToken cancellationToken) =>
-        CallAsync(token => DoneAsync(cache.RemoveAsync(key, token)), isQuestion: false, patience, cancellationToken);
+    public Task RemoveAsync(string key, TimeSpan timeout, CancellationToken cancellationToken) =>
+        CallAsync(token => DoneAsync(cache.RemoveAsync(key, token)), isQuestion: false, timeout, cancellationToken);
 
     private static async ValueTask<byte[]?> DoneAsync(ValueTask call)
     {
@@ -41,46 +41,46 @@ internal sealed class CacheCalls(ISessionCache cache, TimeProvider clock)
     }
 
     private async Task<byte[]?> CallAsync(
-        Func<CancellationToken, ValueTask<byte[]?>> call, bool isQuestion, TimeSpan patience, CancellationToken cancellationToken)
+        Func<CancellationToken, ValueTask<byte[]?>> call, bool isQuestion, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (!_silence.TryAsk(clock.GetUptime(), out var isProbe)) throw new TimeoutException("The cache does not answer.");
         var began = clock.GetUptime();
         try
         {
-            var room = isProbe ? null : await EnterAsync(began, patience, cancellationToken);
-            using var timeout = new CancellationTokenSource(Left(began, patience), clock);
-            using var time = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            var room = isProbe ? null : await EnterAsync(began, timeout, cancellationToken);
+            using var timer = new CancellationTokenSource(Left(began, timeout), clock);
+            using var time = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellationToken);
             return await AnswerAsync(call, room, time.Token).WaitAsync(time.Token);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             if (isQuestion || isProbe || failure is TimeoutException or OperationCanceledException) _silence.OnFailure(clock.GetUptime());
             if (failure is not OperationCanceledException) throw;
-            throw new TimeoutException($"The cache has not answered within {patience}.", failure);
+            throw new TimeoutException($"The cache has not answered within {timeout}.", failure);
         }
     }
 
     // While the cache answers others, this is only a queue: when all nodes have restarted, all visitors may come at once.
-    private async Task<SemaphoreSlim> EnterAsync(TimeSpan began, TimeSpan patience, CancellationToken cancellationToken)
+    private async Task<SemaphoreSlim> EnterAsync(TimeSpan began, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        while (Left(began, patience) is var left && left > TimeSpan.Zero)
+        while (Left(began, timeout) is var left && left > TimeSpan.Zero)
         {
             var room = _room;
-            using var timeout = new CancellationTokenSource(left, clock);
-            using var time = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            using var timer = new CancellationTokenSource(left, clock);
+            using var time = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellationToken);
             var entering = room.WaitAsync(time.Token);
             await entering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (entering.IsCompletedSuccessfully) return room;
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        throw new TimeoutException($"The cache has not answered within {patience}.");
+        throw new TimeoutException($"The cache has not answered within {timeout}.");
     }
 
     // Counted from the last answer of the cache, whoever got that.
-    private TimeSpan Left(TimeSpan began, TimeSpan patience)
+    private TimeSpan Left(TimeSpan began, TimeSpan timeout)
     {
-        var left = patience - (clock.GetUptime() - TimeSpan.FromTicks(Math.Max(began.Ticks, Volatile.Read(ref _answeredAt))));
+        var left = timeout - (clock.GetUptime() - TimeSpan.FromTicks(Math.Max(began.Ticks, Volatile.Read(ref _answeredAt))));
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 

@@ -7,7 +7,7 @@ namespace Akka.Sessions.Keeping;
 internal sealed class CacheEntries(string context, TimeSpan defaultIdleTimeout, CacheCalls calls, TimeProvider clock)
 {
     /// <summary>The timeout of one call.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     /// <param name="waiting">The session. Its state at this moment is written.</param>
     /// <param name="isShared">Other members may write it, too.</param>
@@ -23,10 +23,10 @@ internal sealed class CacheEntries(string context, TimeSpan defaultIdleTimeout, 
             if (!(lifetime <= TimeSpan.Zero)) return await WriteAsync(waiting, session, key, lifetime, isShared, cancellationToken);
         }
 
-        await calls.RemoveAsync(key, Patience, cancellationToken);
+        await calls.RemoveAsync(key, CallTimeout, cancellationToken);
         // A member that runs the first release may rely on this one to remove what it has written.
         if (hasStrangers && context != CachedSession.DefaultContext)
-            await calls.RemoveAsync(CachedSession.KeyOf(waiting.Id), Patience, cancellationToken);
+            await calls.RemoveAsync(CachedSession.KeyOf(waiting.Id), CallTimeout, cancellationToken);
         return waiting.IsWritten || !isShared;
     }
 
@@ -35,14 +35,14 @@ internal sealed class CacheEntries(string context, TimeSpan defaultIdleTimeout, 
     {
         // Whoever reads the entry calculates how long it was idle.
         var whole = session.WholeAt(clock.GetUptime()) with { IdleFor = TimeSpan.Zero };
-        if (isShared && await calls.GetAsync(key, Patience, cancellationToken) is { } other)
+        if (isShared && await calls.GetAsync(key, CallTimeout, cancellationToken) is { } other)
         {
             // If only the access time differs, it is not written again.
             if (CachedSession.Covers(other, waiting.IsWritten ? whole with { State = session.State } : whole, context)) return true;
             whole = CachedSession.Merge(whole, other, context);
         }
 
-        await calls.SetAsync(key, CachedSession.Write(whole, context), lifetime, Patience, cancellationToken);
+        await calls.SetAsync(key, CachedSession.Write(whole, context), lifetime, CallTimeout, cancellationToken);
         return !isShared;
     }
 }

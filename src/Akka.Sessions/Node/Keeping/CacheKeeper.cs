@@ -10,7 +10,7 @@ internal sealed class CacheKeeper
 #pragma warning restore CA1001
 {
     // To write what is left, when the node has handed over and has served its last requests.
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ManagerSurroundings _node;
     private readonly IActorRef _manager;
@@ -121,8 +121,8 @@ internal sealed class CacheKeeper
         await _stopping.CancelAsync();
         await _writing;
         if (_isAbandoned) return;
-        using var patience = new CancellationTokenSource(EndPatience, _node.Clock);
-        if (!await WriteAllAsync(patience.Token)) _node.Log.StoppedBeforeCacheHadAll();
+        using var timeout = new CancellationTokenSource(EndTimeout, _node.Clock);
+        if (!await WriteAllAsync(timeout.Token)) _node.Log.StoppedBeforeCacheHadAll();
     }
 
     private async Task WriteBehindAsync()

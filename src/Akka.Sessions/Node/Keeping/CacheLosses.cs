@@ -38,15 +38,15 @@ internal sealed class CacheLosses(CacheMarks marks)
     /// <param name="standing">The state of this member.</param>
     /// <param name="isLast">This may be the last chance to write.</param>
     /// <param name="now">The current uptime.</param>
-    /// <param name="patience">The timeout of each call.</param>
+    /// <param name="timeout">The timeout of each call.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     public async Task<CacheLoss> LookAsync(
-        Standing standing, bool isLast, TimeSpan now, TimeSpan patience, CancellationToken cancellationToken)
+        Standing standing, bool isLast, TimeSpan now, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        IsLost |= !await marks.AreThereAsync(patience, cancellationToken);
+        IsLost |= !await marks.AreThereAsync(timeout, cancellationToken);
         marks.Forget(member => !standing.View.Contains(member));
         foreach (var member in standing.View.ReachableOthers.Where(member => !marks.IsWriter(member.Id)))
-            await marks.FindAsync(member.Id, patience, cancellationToken);
+            await marks.FindAsync(member.Id, timeout, cancellationToken);
         HasStrangers = standing.View.Others.Any(member => !marks.IsWriter(member.Id));
         if (IsLost && (isLast || !(now - _latest < Pause)))
         {
@@ -62,12 +62,12 @@ internal sealed class CacheLosses(CacheMarks marks)
     /// <summary>
     /// To be called before sessions are written. If the cache loses something from now on, that is noticed even before the next mark.
     /// </summary>
-    public async Task BeginAsync(TimeSpan patience, CancellationToken cancellationToken)
+    public async Task BeginAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (!marks.AreBegun) return;
         try
         {
-            await marks.WriteAsync(patience, cancellationToken);
+            await marks.WriteAsync(timeout, cancellationToken);
         }
         catch (Exception e) when (e is not (TimeoutException or OperationCanceledException))
         {
@@ -77,13 +77,13 @@ internal sealed class CacheLosses(CacheMarks marks)
 
     /// <summary>To be called when this member has written everything that it should write.</summary>
     /// <returns>Whether the cache has a mark that says so.</returns>
-    public async Task<bool> MarkAsync(TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<bool> MarkAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Others rely on the mark.
         if (!_isKnown || IsLost) return false;
         try
         {
-            await marks.WriteAsync(patience, cancellationToken);
+            await marks.WriteAsync(timeout, cancellationToken);
             return true;
         }
         catch (Exception) when (!marks.AreBegun)

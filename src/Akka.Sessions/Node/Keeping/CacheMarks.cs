@@ -25,12 +25,12 @@ internal sealed class CacheMarks(string context, MemberId self, CacheCalls calls
     public static bool IsMark(string key) => key.AsSpan(key.LastIndexOf(':') + 1).Contains('.');
 
     /// <summary>Whether the cache still has the last marks of this member. After a loss, the member starts again.</summary>
-    public async Task<bool> AreThereAsync(TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<bool> AreThereAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var areThere = true;
         for (var key = 0; key < Keys; key++)
         {
-            var content = await calls.GetAsync(KeyOf(self, key), patience, cancellationToken);
+            var content = await calls.GetAsync(KeyOf(self, key), timeout, cancellationToken);
             if (_written[key] is { } number && !content.AsSpan().SequenceEqual(BytesOf(number))) areThere = false;
         }
 
@@ -41,12 +41,12 @@ internal sealed class CacheMarks(string context, MemberId self, CacheCalls calls
     /// <summary>
     /// Writes a mark. The first one may only be written when the cache has everything that this member knows: others rely on that.
     /// </summary>
-    public async Task WriteAsync(TimeSpan patience, CancellationToken cancellationToken)
+    public async Task WriteAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var key = (int)(_number % Keys);
         // Until the cache has answered, it is unknown which number it has.
         _written[key] = null;
-        await calls.SetAsync(KeyOf(self, key), BytesOf(_number), Lifetime, patience, cancellationToken);
+        await calls.SetAsync(KeyOf(self, key), BytesOf(_number), Lifetime, timeout, cancellationToken);
         _written[key] = _number++;
     }
 
@@ -56,9 +56,9 @@ internal sealed class CacheMarks(string context, MemberId self, CacheCalls calls
     public bool IsWriter(MemberId member) => _others.Contains(member);
 
     /// <summary>Looks for the marks of a member that had none before.</summary>
-    public async Task FindAsync(MemberId member, TimeSpan patience, CancellationToken cancellationToken)
+    public async Task FindAsync(MemberId member, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (await calls.GetAsync(KeyOf(member, 0), patience, cancellationToken) is not null) _others.Add(member);
+        if (await calls.GetAsync(KeyOf(member, 0), timeout, cancellationToken) is not null) _others.Add(member);
     }
 
     public void Forget(Predicate<MemberId> isGone) => _others.RemoveWhere(isGone);

@@ -10,7 +10,7 @@ internal sealed class CacheSilence
 
     // With some clients, a call that the cache does not answer never ends. Then another call follows, each after twice the time, so that
     // there are only a few, however long the cache hangs.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
     private TimeSpan? _since;
@@ -34,7 +34,7 @@ internal sealed class CacheSilence
             isProbe = false;
             if (_since is not { } since) return true;
             var soFar = _latest - since;
-            if (now - _latest < (!_isAsked ? Rest : soFar > Patience ? soFar : Patience)) return false;
+            if (now - _latest < (!_isAsked ? Rest : soFar > ProbeTimeout ? soFar : ProbeTimeout)) return false;
             (_latest, _isAsked, isProbe) = (now, true, true);
             return true;
         }

@@ -14,7 +14,7 @@ internal sealed class CacheWriter
     private const int WritesAtOnce = 16;
 
     // The timeout of one round.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RoundTimeout = TimeSpan.FromSeconds(10);
 
     // Longer than the cluster needs to notice that a member cannot be reached.
     private static readonly TimeSpan Remembered = TimeSpan.FromSeconds(20);
@@ -61,10 +61,10 @@ internal sealed class CacheWriter
             Collect(now);
             // A node that stops must notice soon that the cache hangs.
             var soon = _node.Settings.Lookup.Limits.Timeout;
-            var patience = isLast && soon < CacheEntries.Patience ? soon : CacheEntries.Patience;
+            var callTimeout = isLast && soon < CacheEntries.CallTimeout ? soon : CacheEntries.CallTimeout;
             try
             {
-                await LookForLossesAsync(isLast, now, patience, cancellationToken);
+                await LookForLossesAsync(isLast, now, callTimeout, cancellationToken);
                 await WriteAsync(ToWrite(isLast, now), isLast, now, cancellationToken);
             }
             catch (Exception failure)
@@ -113,9 +113,9 @@ internal sealed class CacheWriter
     }
 
     // This node had what was lost, so all its sessions count as changed. Even ended ones: they may live in an older copy of the cache.
-    private async Task LookForLossesAsync(bool isLast, TimeSpan now, TimeSpan patience, CancellationToken cancellationToken)
+    private async Task LookForLossesAsync(bool isLast, TimeSpan now, TimeSpan callTimeout, CancellationToken cancellationToken)
     {
-        var loss = await _losses.LookAsync(_node.Board.Standing, isLast, now, patience, cancellationToken);
+        var loss = await _losses.LookAsync(_node.Board.Standing, isLast, now, callTimeout, cancellationToken);
         if (loss is CacheLoss.None) return;
         if (loss is CacheLoss.Lost)
         {
@@ -149,22 +149,22 @@ internal sealed class CacheWriter
     // If the cache refuses one session, the others are still written. If it accepts none at all, the rest waits for the next round.
     private async Task WriteAsync(List<WaitingSession> sessions, bool isLast, TimeSpan now, CancellationToken cancellationToken)
     {
-        if (sessions.Count > 0) await _losses.BeginAsync(CacheEntries.Patience, cancellationToken);
+        if (sessions.Count > 0) await _losses.BeginAsync(CacheEntries.CallTimeout, cancellationToken);
         var tried = new ConcurrentDictionary<SessionId, (WaitingSession Session, Exception? Failure)>();
         var (takesAny, isSilent) = (false, false);
         var isShared = isLast || !_writers.AreSettled || _losses.HasStrangers;
-        using var timeout = new CancellationTokenSource(isLast ? Timeout.InfiniteTimeSpan : Patience, _node.Clock);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(isLast ? Timeout.InfiniteTimeSpan : RoundTimeout, _node.Clock);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await Parallel.ForEachAsync(sessions, new ParallelOptions { MaxDegreeOfParallelism = WritesAtOnce }, async (session, _) =>
         {
-            if (isSilent || patience.IsCancellationRequested || (!takesAny && tried.Count >= WritesAtOnce)) return;
+            if (isSilent || linked.IsCancellationRequested || (!takesAny && tried.Count >= WritesAtOnce)) return;
             try
             {
-                var isDone = await _entries.WriteAsync(session, isShared, _losses.HasStrangers, patience.Token);
+                var isDone = await _entries.WriteAsync(session, isShared, _losses.HasStrangers, linked.Token);
                 tried[session.Id] = (session with { IsWritten = !isDone }, null);
                 takesAny = true;
             }
-            catch (Exception failure) when (!patience.IsCancellationRequested)
+            catch (Exception failure) when (!linked.IsCancellationRequested)
             {
                 tried[session.Id] = (session, failure);
                 isSilent |= failure is TimeoutException;
@@ -184,7 +184,7 @@ internal sealed class CacheWriter
 
         var refused = tried.Values.FirstOrDefault(one => one.Failure is not null).Failure;
         // Even if single sessions were refused: writing everything again would not help them.
-        if (tried.Count == sessions.Count) takesAny |= await _losses.MarkAsync(CacheEntries.Patience, cancellationToken) || sessions.Count == 0;
+        if (tried.Count == sessions.Count) takesAny |= await _losses.MarkAsync(CacheEntries.CallTimeout, cancellationToken) || sessions.Count == 0;
         Judge(sessions.Count - tried.Values.Count(one => one.Failure is null), takesAny, refused, now);
     }
 

@@ -9,11 +9,11 @@ namespace Akka.Sessions.Comparison;
 /// </remarks>
 /// <param name="self">This member.</param>
 /// <param name="sessions">Its sessions.</param>
-/// <param name="patience">How long an answer may take.</param>
+/// <param name="timeout">How long an answer may take.</param>
 /// <param name="firstExchangeId">Drawn at random, so that answers meant for an earlier life of this node are ignored.</param>
 /// <param name="maxPageBytes">The size of a page of content or entries, unless one of them alone is bigger.</param>
 internal sealed class DigestExchanges(
-    MemberId self, IDigestedSessions sessions, TimeSpan patience, long firstExchangeId, int maxPageBytes)
+    MemberId self, IDigestedSessions sessions, TimeSpan timeout, long firstExchangeId, int maxPageBytes)
 {
     private const int Tries = 3;
 
@@ -81,7 +81,7 @@ internal sealed class DigestExchanges(
     public IReadOnlyList<DigestStep.Send> OnTime(DateTimeOffset now)
     {
         var again = new List<DigestStep.Send>();
-        foreach (var open in _open.Where(open => open.Unanswered is not null && now - open.Since >= patience).ToArray())
+        foreach (var open in _open.Where(open => open.Unanswered is not null && now - open.Since >= timeout).ToArray())
         {
             if (++open.Tries == Tries)
             {

@@ -17,7 +17,7 @@ internal readonly record struct DueSession(SessionId Id, SessionAge Age)
 /// The votes that this member has asked for. A round ends while every consent in it still holds back requests. If not all members have
 /// consented to the end of a session by then, the session lives on, unless it needs no answers. So does one that was used meanwhile.
 /// </summary>
-internal sealed class ExpiryVotes(int self, TimeSpan patience, Func<SessionId, Moment, bool> isDue)
+internal sealed class ExpiryVotes(int self, TimeSpan timeout, Func<SessionId, Moment, bool> isDue)
 {
     /// <summary>With so many, a proposal and a vote that vetoes all of it stay below 64 KB, even with the longest ids.</summary>
     public const int SessionsPerRound = 500;
@@ -25,8 +25,8 @@ internal sealed class ExpiryVotes(int self, TimeSpan patience, Func<SessionId, M
     private const int MaxRounds = 64;
     private const int AsksPerRound = 4;
 
-    // So many times the usual patience.
-    private const int PatienceForVetoes = 3;
+    // So many times the usual timeout.
+    private const int TimeoutsForVetoes = 3;
 
     private readonly Dictionary<long, ExpiryPoll> _open = [];
     private readonly Dictionary<SessionId, ExpiryPoll> _byId = [];
@@ -93,7 +93,7 @@ internal sealed class ExpiryVotes(int self, TimeSpan patience, Func<SessionId, M
         foreach (var poll in _open.Values.ToArray())
         {
             // This member stood still, and has not heard what the others said meanwhile.
-            if (moment.Uptime >= poll.AskAgainAt + patience) Spare(poll, [.. poll.Sessions.Keys], step);
+            if (moment.Uptime >= poll.AskAgainAt + timeout) Spare(poll, [.. poll.Sessions.Keys], step);
             else if (moment.Uptime >= poll.Deadline) Conclude(poll, moment, step);
             else if (moment.Uptime >= poll.AskAgainAt)
             {
@@ -105,7 +105,7 @@ internal sealed class ExpiryVotes(int self, TimeSpan patience, Func<SessionId, M
                     step.Opened.AddRange(poll.Sessions.Keys.Select(id => (id, poll.Round)));
                 }
 
-                poll.AskAgainAt = moment.Uptime + (patience / AsksPerRound);
+                poll.AskAgainAt = moment.Uptime + (timeout / AsksPerRound);
             }
         }
     }
@@ -116,9 +116,9 @@ internal sealed class ExpiryVotes(int self, TimeSpan patience, Func<SessionId, M
     {
         var poll = new ExpiryPoll(new(self, ++_lastRound), sessions)
         {
-            AnswersUntil = moment.Uptime + patience,
-            Deadline = moment.Uptime + (patience * (sessions[0].AwaitsVetoes ? PatienceForVetoes : 1)),
-            AskAgainAt = moment.Uptime + (patience / AsksPerRound),
+            AnswersUntil = moment.Uptime + timeout,
+            Deadline = moment.Uptime + (timeout * (sessions[0].AwaitsVetoes ? TimeoutsForVetoes : 1)),
+            AskAgainAt = moment.Uptime + (timeout / AsksPerRound),
         };
         _open.Add(poll.Round.Number, poll);
         foreach (var session in sessions)

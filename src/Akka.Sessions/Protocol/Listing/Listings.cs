@@ -8,7 +8,7 @@ namespace Akka.Sessions.Listing;
 internal sealed class Listings(GroupSurroundings group) : GroupPart(group)
 {
     // Several times as long as a member takes to go through its sessions.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly List<OpenList> _open = [];
     private long _lastNumber;
@@ -60,7 +60,7 @@ internal sealed class Listings(GroupSurroundings group) : GroupPart(group)
 
     private void ContinueList(OpenList list)
     {
-        if (!list.Left.IsEmpty && (!IsAnswerComing(list) || Now - list.AskedAt >= Patience)) Ask(list);
+        if (!list.Left.IsEmpty && (!IsAnswerComing(list) || Now - list.AskedAt >= ReplyTimeout)) Ask(list);
         MemberId[] outOfReach = [.. View.Others.Where(member => !member.IsReachable).Select(member => member.Id)];
         var isWorthWaiting = IsAnswerComing(list) || (outOfReach.Length > 0 && Now < list.BackBy);
         if (!list.Left.IsEmpty && isWorthWaiting && Now < list.Deadline) return;

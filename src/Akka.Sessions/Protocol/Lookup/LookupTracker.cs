@@ -14,7 +14,7 @@ internal sealed class LookupTracker(
     LookupLimits limits, Func<SessionId, Candidates> candidatesFor, Action<MemberId, SessionId> tell)
 {
     // Several times as long as an answer takes.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMilliseconds(20);
 
     private readonly Dictionary<SessionId, Search> _open = [];
     private readonly int[] _openByBucket = new int[Buckets.Count];
@@ -93,7 +93,7 @@ internal sealed class LookupTracker(
         foreach (var search in _open.Values)
         {
             // Several are back at once as a rule, and are seen one by one. One that has the session should be asked first.
-            if (search.OnView(candidatesFor(search.Id))) search.AskAt = now + Patience;
+            if (search.OnView(candidatesFor(search.Id))) search.AskAt = now + ReplyTimeout;
         }
 
         return CloseWhere(search => search.IsOver);
@@ -138,7 +138,7 @@ internal sealed class LookupTracker(
         if (search.TakeHolder() is { } holder)
         {
             // The usual case, since most sessions are elsewhere. So it does not count for the limits.
-            search.AskAt = now + Patience;
+            search.AskAt = now + ReplyTimeout;
             tell(holder, search.Id);
             return true;
         }

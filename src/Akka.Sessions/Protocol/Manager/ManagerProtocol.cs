@@ -7,19 +7,19 @@ namespace Akka.Sessions.Manager;
 internal sealed class ManagerProtocol
 {
     private const long FragmentBytes = 64 * 1024 * 1024;
-    private static readonly TimeSpan FragmentPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FragmentTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan WakeInterval = TimeSpan.FromMilliseconds(10);
 
     // Much longer than a repair takes, or a short pause of a process.
-    private static readonly TimeSpan LagPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LagTimeout = TimeSpan.FromSeconds(10);
 
     // By then a node without many sessions is ready.
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ManagerSurroundings _node;
     private readonly IManagerPort _port;
     private readonly KnownMembers _members;
-    private readonly FragmentAssembly _fragments = new(FragmentBytes, FragmentPatience);
+    private readonly FragmentAssembly _fragments = new(FragmentBytes, FragmentTimeout);
     private bool _isWaking;
     private DateTimeOffset? _begunAt;
 
@@ -108,7 +108,7 @@ internal sealed class ManagerProtocol
         Board.Peers = [.. _members.View.Others.Select(LookAt)];
         // Only changes are logged, and one that is never ready has none.
         _begunAt ??= _node.Now;
-        if (_node.Now - _begunAt < StartPatience) return;
+        if (_node.Now - _begunAt < StartTimeout) return;
         _begunAt = DateTimeOffset.MaxValue;
         if (!Board.Standing.IsReady) LogReadiness(Board.Standing);
     }
@@ -158,7 +158,7 @@ internal sealed class ManagerProtocol
         var here = before.Here.Update(inbox?.Cursor ?? 0, inbox?.LastKnown ?? 0, now);
         // Nothing arrives while the member is unreachable, so the time counts from when it is back.
         if (!member.IsReachable) (there, here) = (there with { Since = now }, here with { Since = now });
-        var isLagging = now - there.Since >= LagPatience || now - here.Since >= LagPatience;
+        var isLagging = now - there.Since >= LagTimeout || now - here.Since >= LagTimeout;
         return new(id, there, here, _members.IsDrained(id), isLagging) { Route = _members.RouteTo(member) };
     }
 }

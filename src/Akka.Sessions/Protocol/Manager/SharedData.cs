@@ -14,7 +14,7 @@ namespace Akka.Sessions.Manager;
 internal sealed class SharedData<T>(ActorSystem system, IKey<T> key, T empty)
     where T : class, IReplicatedData<T>
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     private readonly IActorRef _replicator = DistributedData.DistributedData.Get(system).Replicator;
 
@@ -23,7 +23,7 @@ internal sealed class SharedData<T>(ActorSystem system, IKey<T> key, T empty)
     /// </summary>
     public async Task<T?> ReadAsync(int members = 1, CancellationToken cancellationToken = default)
     {
-        IReadConsistency from = members > 1 ? new ReadFrom(members, Patience) : ReadLocal.Instance;
+        IReadConsistency from = members > 1 ? new ReadFrom(members, Timeout) : ReadLocal.Instance;
         return await AskAsync(Dsl.Get(key, from), cancellationToken).ConfigureAwait(false) switch
         {
             GetSuccess found => found.Get(key),
@@ -42,8 +42,8 @@ internal sealed class SharedData<T>(ActorSystem system, IKey<T> key, T empty)
     {
         IWriteConsistency to = members switch
         {
-            SharedData.All => new WriteAll(Patience),
-            > 1 => new WriteTo(members, Patience),
+            SharedData.All => new WriteAll(Timeout),
+            > 1 => new WriteTo(members, Timeout),
             _ => WriteLocal.Instance,
         };
         return await AskAsync(Dsl.Update(key, empty, to, change), cancellationToken).ConfigureAwait(false) is UpdateSuccess;
@@ -70,7 +70,7 @@ internal sealed class SharedData<T>(ActorSystem system, IKey<T> key, T empty)
     {
         try
         {
-            return await _replicator.Ask<object>(request, Patience * 2, cancellationToken).ConfigureAwait(false);
+            return await _replicator.Ask<object>(request, Timeout * 2, cancellationToken).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {

@@ -7,7 +7,7 @@ namespace Akka.Sessions.Replication;
 internal sealed class Newcomers(GroupSurroundings group, MemberStreams streams, Completeness completeness) : GroupPart(group)
 {
     // By then Distributed Pub/Sub knows a new member. If not, the member asks for what it misses.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SubscriptionTimeout = TimeSpan.FromSeconds(5);
 
     private readonly HashSet<MemberId> _known = [];
     private readonly Dictionary<MemberId, Arrival> _arriving = [];
@@ -42,7 +42,7 @@ internal sealed class Newcomers(GroupSurroundings group, MemberStreams streams, 
     {
         if (arrival.Former is null)
         {
-            var receives = Holders.ReceivesOurBatches(member) || (Holders.IsMet(member) && Now - arrival.Since >= Patience);
+            var receives = Holders.ReceivesOurBatches(member) || (Holders.IsMet(member) && Now - arrival.Since >= SubscriptionTimeout);
             if (!receives) return false;
             arrival.Former = streams.Published;
         }

@@ -7,7 +7,7 @@ internal sealed record AssembledMessage(string Manifest, byte[] Bytes);
 /// Collects fragments, in any order, until their message is complete. All senders together may use a limited number of bytes. Over the
 /// limit, or if its rest does not come in time, the oldest incomplete message is dropped. Whoever needs it asks for it again.
 /// </summary>
-internal sealed class FragmentAssembly(long maxBytes, TimeSpan patience)
+internal sealed class FragmentAssembly(long maxBytes, TimeSpan timeout)
 {
     // Each has a table of its parts, however few have come.
     private const int MaxOpen = 1000;
@@ -39,7 +39,7 @@ internal sealed class FragmentAssembly(long maxBytes, TimeSpan patience)
     /// <summary>Drops the messages that were not complete in time.</summary>
     public void OnTime(DateTimeOffset now)
     {
-        foreach (var (key, message) in _open.Where(m => now - m.Value.Since >= patience).ToArray()) Remove(key, message);
+        foreach (var (key, message) in _open.Where(m => now - m.Value.Since >= timeout).ToArray()) Remove(key, message);
     }
 
     private void Remove((MemberId Member, long Id) key, Unfinished message)

@@ -13,7 +13,7 @@ internal static partial class Log
     public static partial void EventsDropped(this ILogger log, int most, long dropped);
 
     [LoggerMessage(3014, LogLevel.Error,
-        "A handler of {Event} for session {Session} has not returned within {Patience}. The others go on without it, "
+        "A handler of {Event} for session {Session} has not returned within {Timeout}. The others go on without it, "
         + "and it gets no more events until it returns. Whatever it waits for needs a timeout")]
-    public static partial void HandlerLate(this ILogger log, string @event, SessionId session, TimeSpan patience);
+    public static partial void HandlerLate(this ILogger log, string @event, SessionId session, TimeSpan timeout);
 }

@@ -13,7 +13,7 @@ internal sealed class SessionEventQueue : ISessionWatch
 {
     private const int Lanes = 4;
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan HandlerTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Channel<SessionTransition>[] _lanes;
     private readonly ConcurrentDictionary<SessionListener, Task> _late = new();
@@ -79,12 +79,12 @@ internal sealed class SessionEventQueue : ISessionWatch
         var told = Task.Run(() => TellAsync(listener, happened));
         try
         {
-            await told.WaitAsync(Patience, _clock);
+            await told.WaitAsync(HandlerTimeout, _clock);
         }
         catch (TimeoutException)
         {
             // Another queue may be waiting for the same handler. It counts as returned when either call is over.
-            if (_late.TryAdd(listener, told)) _log.HandlerLate(happened.GetType().Name, happened.Id, Patience);
+            if (_late.TryAdd(listener, told)) _log.HandlerLate(happened.GetType().Name, happened.Id, HandlerTimeout);
             _ = told.ContinueWith(_ => _late.TryRemove(listener, out Task? _), TaskScheduler.Default);
         }
     }

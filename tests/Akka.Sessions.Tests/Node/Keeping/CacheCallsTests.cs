@@ -7,7 +7,7 @@ public sealed class CacheCallsTests
 {
     private const int AtOnce = 64;
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
     private static readonly MemberId One = new("one", 1);
     private static readonly MemberId Two = new("two", 2);
 
@@ -41,12 +41,12 @@ public sealed class CacheCallsTests
         const int Rounds = 10;
         var gate = new TaskCompletionSource();
         _cache.Gate = gate.Task;
-        Task[] asked = [.. Enumerable.Range(0, Rounds * AtOnce).Select(_ => _calls.GetAsync("a", Patience, CancellationToken.None))];
+        Task[] asked = [.. Enumerable.Range(0, Rounds * AtOnce).Select(_ => _calls.GetAsync("a", Timeout, CancellationToken.None))];
 
         for (var round = 1; round <= Rounds; round++)
         {
             await _cache.CalledAsync(round * AtOnce);
-            _clock.Advance(Patience / 4);
+            _clock.Advance(Timeout / 4);
             var answered = gate;
             gate = new();
             _cache.Gate = gate.Task;
@@ -82,10 +82,10 @@ public sealed class CacheCallsTests
         _cache.Refuses = true;
 
         for (var entry = 0; entry < 3; entry++)
-            await Assert.ThrowsAsync<IOException>(() => _calls.SetAsync("a", [1], null, Patience, CancellationToken.None));
+            await Assert.ThrowsAsync<IOException>(() => _calls.SetAsync("a", [1], null, Timeout, CancellationToken.None));
 
         Assert.Equal(3, _cache.Calls);
-        Assert.Null(await _calls.GetAsync("a", Patience, CancellationToken.None));
+        Assert.Null(await _calls.GetAsync("a", Timeout, CancellationToken.None));
     }
 
     [Fact]
@@ -109,10 +109,10 @@ public sealed class CacheCallsTests
 
         async Task WriteAsync(int times)
         {
-            for (var mark = 0; mark < times; mark++) await marks.WriteAsync(Patience, CancellationToken.None);
+            for (var mark = 0; mark < times; mark++) await marks.WriteAsync(Timeout, CancellationToken.None);
         }
 
-        Task<bool> AreThereAsync() => marks.AreThereAsync(Patience, CancellationToken.None);
+        Task<bool> AreThereAsync() => marks.AreThereAsync(Timeout, CancellationToken.None);
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class CacheCallsTests
         Assert.True(first.HasStrangers, "The other has no mark.");
         Assert.Equal(CacheLoss.None, await LookAsync(first, standing));
 
-        await new CacheMarks("shop", One, _calls).WriteAsync(Patience, CancellationToken.None);
+        await new CacheMarks("shop", One, _calls).WriteAsync(Timeout, CancellationToken.None);
         Assert.Equal(CacheLoss.None, await LookAsync(second, standing));
         Assert.False(second.HasStrangers, "The other writes too.");
         Assert.Equal(CacheLoss.NeverWritten, await LookAsync(third, standing));
@@ -138,12 +138,12 @@ public sealed class CacheCallsTests
         var standing = new Standing(new View(One, []), IsUp: true, IsTransferred: true, IsLinked: true);
         var losses = Losses("shop", One);
         await LookAsync(losses, standing);
-        for (var round = 0; round < 3; round++) await losses.MarkAsync(Patience, CancellationToken.None);
+        for (var round = 0; round < 3; round++) await losses.MarkAsync(Timeout, CancellationToken.None);
         var before = new Dictionary<string, byte[]>(_cache.Entries, StringComparer.Ordinal);
 
-        await losses.BeginAsync(Patience, CancellationToken.None);
+        await losses.BeginAsync(Timeout, CancellationToken.None);
         _cache.Restore(before);
-        await losses.MarkAsync(Patience, CancellationToken.None);
+        await losses.MarkAsync(Timeout, CancellationToken.None);
 
         Assert.Equal(CacheLoss.Lost, await LookAsync(losses, standing));
     }
@@ -152,15 +152,15 @@ public sealed class CacheCallsTests
     public async Task Whoever_comes_to_a_cache_that_is_full_writes_everything_later()
     {
         var standing = new Standing(new View(Two, [new(One)]), IsUp: true, IsTransferred: true, IsLinked: true);
-        await new CacheMarks("shop", One, _calls).WriteAsync(Patience, CancellationToken.None);
+        await new CacheMarks("shop", One, _calls).WriteAsync(Timeout, CancellationToken.None);
         var losses = Losses("shop", Two);
         _cache.Refuses = true;
         Assert.Equal(CacheLoss.None, await LookAsync(losses, standing));
-        await Assert.ThrowsAsync<IOException>(() => losses.MarkAsync(Patience, CancellationToken.None));
+        await Assert.ThrowsAsync<IOException>(() => losses.MarkAsync(Timeout, CancellationToken.None));
         _cache.Refuses = false;
 
         Assert.Equal(CacheLoss.NeverWritten, await LookAsync(losses, standing));
-        Assert.True(await losses.MarkAsync(Patience, CancellationToken.None), "All is written.");
+        Assert.True(await losses.MarkAsync(Timeout, CancellationToken.None), "All is written.");
         Assert.Equal(CacheLoss.None, await LookAsync(losses, standing));
     }
 
@@ -172,9 +172,9 @@ public sealed class CacheCallsTests
         var everything = 0;
         for (var second = 0; second < 600; second++)
         {
-            var loss = await losses.LookAsync(standing, isLast: false, TimeSpan.FromSeconds(second), Patience, CancellationToken.None);
+            var loss = await losses.LookAsync(standing, isLast: false, TimeSpan.FromSeconds(second), Timeout, CancellationToken.None);
             if (loss is not CacheLoss.None) everything++;
-            await losses.MarkAsync(Patience, CancellationToken.None);
+            await losses.MarkAsync(Timeout, CancellationToken.None);
             _cache.Restore([]);
         }
 
@@ -183,7 +183,7 @@ public sealed class CacheCallsTests
     }
 
     private static Task<CacheLoss> LookAsync(CacheLosses losses, Standing standing) =>
-        losses.LookAsync(standing, isLast: true, TimeSpan.Zero, Patience, CancellationToken.None);
+        losses.LookAsync(standing, isLast: true, TimeSpan.Zero, Timeout, CancellationToken.None);
 
     private CacheLosses Losses(string context, MemberId self) => new(new(context, self, _calls));
 

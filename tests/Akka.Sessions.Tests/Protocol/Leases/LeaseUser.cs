@@ -5,7 +5,7 @@ namespace Akka.Sessions.Tests.Leases;
 /// </summary>
 internal sealed class LeaseUser(LeaseCluster cluster, LeaseMember member, SessionId session) : ILeaseWaiter
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(5);
 
     public SessionId Session => session;
@@ -56,7 +56,7 @@ internal sealed class LeaseUser(LeaseCluster cluster, LeaseMember member, Sessio
         {
             if (!member.IsAlive) return;
             if (holds()) then();
-            else if (cluster.Now - since > Patience) otherwise();
+            else if (cluster.Now - since > Timeout) otherwise();
             else cluster.After(Look, Again);
         }
     }

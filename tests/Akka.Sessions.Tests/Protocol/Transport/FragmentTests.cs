@@ -4,8 +4,8 @@ namespace Akka.Sessions.Tests.Transport;
 
 public sealed class FragmentTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private readonly FragmentAssembly _assembly = new(maxBytes: 8 * 1024 * 1024, Patience);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    private readonly FragmentAssembly _assembly = new(maxBytes: 8 * 1024 * 1024, Timeout);
 
     [Fact]
     public void A_message_that_fits_in_a_frame_goes_as_it_is()
@@ -39,9 +39,9 @@ public sealed class FragmentTests
     public void What_does_not_become_whole_in_time_is_given_up()
     {
         _assembly.Take((Fragment)new Fragments(A, 1).Of(Batch(200_000))[0], Now);
-        _assembly.OnTime(Now + Patience - TimeSpan.FromTicks(1));
+        _assembly.OnTime(Now + Timeout - TimeSpan.FromTicks(1));
         Assert.True(_assembly.Bytes > 0);
-        _assembly.OnTime(Now + Patience);
+        _assembly.OnTime(Now + Timeout);
 
         Assert.Equal(0, _assembly.Bytes);
     }
@@ -49,7 +49,7 @@ public sealed class FragmentTests
     [Fact]
     public void Beyond_the_bound_the_oldest_unfinished_message_goes()
     {
-        var assembly = new FragmentAssembly(maxBytes: 3 * WireLimits.FragmentBytes, Patience);
+        var assembly = new FragmentAssembly(maxBytes: 3 * WireLimits.FragmentBytes, Timeout);
         var sender = new Fragments(B, 1);
         for (var i = 0; i < 10; i++) assembly.Take((Fragment)sender.Of(Batch(200_000))[0], After(i));
 

@@ -7,7 +7,7 @@ namespace Akka.Sessions.Tests.Events;
 
 public sealed class SessionEventQueueTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
     private readonly SessionSubscriptions _subscriptions = new();
     private readonly SessionCounters _counters = new();
 
@@ -49,7 +49,7 @@ public sealed class SessionEventQueueTests
         _subscriptions.Add<SessionEvent.Expired>(_ => throw new InvalidOperationException("Not wanted."));
 
         for (var i = 0; i < 100; i++) queue.Tell(Set(Pieces.Id(1), (byte)i));
-        await done.Task.WaitAsync(Patience);
+        await done.Task.WaitAsync(WaitTimeout);
 
         Assert.Equal(Enumerable.Range(0, 100), heard);
     }
@@ -69,7 +69,7 @@ public sealed class SessionEventQueueTests
         queue.Tell(Set(Pieces.Id(1), 1));
         queue.Tell(Set(Pieces.Id(1), 2));
 
-        await heard.Task.WaitAsync(Patience);
+        await heard.Task.WaitAsync(WaitTimeout);
     }
 
     [Theory]
@@ -99,15 +99,15 @@ public sealed class SessionEventQueueTests
 
         for (byte i = 0; i < 2; i++) queue.Tell(Set(Pieces.Id(1), i));
         // Nobody else was told yet, so what is waited for is the first handler.
-        Assert.True(SpinWait.SpinUntil(() => !stuck.IsEmpty, Patience));
-        Assert.True(SpinWait.SpinUntil(time.TryEndWait, Patience));
-        Assert.True(SpinWait.SpinUntil(() => others.Contains(1), Patience));
+        Assert.True(SpinWait.SpinUntil(() => !stuck.IsEmpty, WaitTimeout));
+        Assert.True(SpinWait.SpinUntil(time.TryEndWait, WaitTimeout));
+        Assert.True(SpinWait.SpinUntil(() => others.Contains(1), WaitTimeout));
         Assert.Equal([0], stuck);
         Assert.Equal(1, _counters[Figure.DroppedEvents]);
 
         gate.Set();
         opened.SetResult();
-        Assert.True(SpinWait.SpinUntil(HearsAgain, Patience));
+        Assert.True(SpinWait.SpinUntil(HearsAgain, WaitTimeout));
 
         bool HearsAgain()
         {
@@ -133,7 +133,7 @@ public sealed class SessionEventQueueTests
 
         gate.SetResult();
         var kept = 50 - (int)_counters[Figure.DroppedEvents];
-        Assert.True(SpinWait.SpinUntil(() => handled.Count == kept, Patience));
+        Assert.True(SpinWait.SpinUntil(() => handled.Count == kept, WaitTimeout));
     }
 
     [Fact]
@@ -157,9 +157,9 @@ public sealed class SessionEventQueueTests
             queue.Tell(Set(Pieces.Id(1), (byte)i));
         }
 
-        await done.Task.WaitAsync(Patience);
+        await done.Task.WaitAsync(WaitTimeout);
         Assert.Equal(Enumerable.Repeat(Pieces.Id(1), 10), one);
-        Assert.True(SpinWait.SpinUntil(() => all.Count == 20, Patience));
+        Assert.True(SpinWait.SpinUntil(() => all.Count == 20, WaitTimeout));
     }
 
     [Fact]

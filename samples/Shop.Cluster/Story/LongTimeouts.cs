@@ -5,7 +5,7 @@ namespace Shop.Cluster.Story;
 /// nothing is given up for want of a processor, the first node comes back to its cluster and founds no other though nobody answers at once,
 /// a split is over before one side removes the other, and whoever chooses the nodes has the time to notice a drain.
 /// </summary>
-internal static class PatientNodes
+internal static class LongTimeouts
 {
     /// <summary>So long after its answer a change is in the cache beside the nodes.</summary>
     public static readonly TimeSpan CacheInterval = TimeSpan.FromSeconds(2);

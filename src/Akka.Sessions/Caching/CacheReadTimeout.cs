@@ -1,7 +1,7 @@
 namespace Akka.Sessions.Caching;
 
 /// <summary>How long a read waits while nobody can know what the cache has.</summary>
-internal sealed class CachePatience(TimeProvider clock)
+internal sealed class CacheReadTimeout(TimeProvider clock)
 {
     // The host is about to start, or never does.
     private static readonly TimeSpan ToStart = TimeSpan.FromSeconds(1);
