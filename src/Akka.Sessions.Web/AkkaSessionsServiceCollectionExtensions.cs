@@ -1,4 +1,4 @@
-using Akka.Sessions.Web.Keeping;
+using Akka.Sessions.Web.BackupCache;
 using Akka.Sessions.Web.Setup;
 using Akka.Sessions.Web.SigningIn;
 using Microsoft.AspNetCore.Authentication.Cookies;
@@ -84,7 +84,7 @@ public static class AkkaSessionsServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         services.AddAkkaSessions();
         services.AddDataProtection();
-        services.TryAddSingleton<ISessionCache, ProtectedCache>();
+        services.TryAddSingleton<ISessionCache, EncryptedBackupCache>();
         return services;
     }
 

@@ -12,7 +12,7 @@ public sealed partial class LayeringTests
     private static readonly string[] Shells =
     [
         "Members/ClusterMembers.cs",
-        "Node/Keeping/CacheKeeper.cs",
+        "Node/BackupCache/SessionBackup.cs",
         "Node/Lifecycle/LifecycleActor.cs", "Node/Lifecycle/PortProbe.cs",
         "Protocol/Manager/ActorPorts.cs", "Protocol/Manager/SessionManagerActor.cs", "Protocol/Manager/SharedData.cs",
         "Protocol/Transport/Courier.cs", "Protocol/Transport/ManagerAddresses.cs", "Protocol/Transport/SessionMessageSerializer.cs",

@@ -1,9 +1,9 @@
 using Akka.Sessions.Hosting;
-using Akka.Sessions.Keeping;
+using Akka.Sessions.BackupCache;
 using Akka.Sessions.Node;
 using Akka.Sessions.Web.Circuits;
 using Akka.Sessions.Web.Health;
-using Akka.Sessions.Web.Keeping;
+using Akka.Sessions.Web.BackupCache;
 using Akka.Sessions.Web.Plain;
 using Akka.Sessions.Web.Requests;
 using Akka.Sessions.Web.SigningIn;

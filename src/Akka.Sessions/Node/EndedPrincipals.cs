@@ -17,7 +17,7 @@ internal static class EndedPrincipals
     /// <summary>To be called before the sessions of the principal that are on the nodes are ended.</summary>
     public static async Task NoteAsync(SessionNode node, string principal, CommitLevel? level, CancellationToken cancellationToken)
     {
-        if (node.Keeper is null) return;
+        if (node.Backup is null) return;
         var id = IdOf(principal);
         var note = (await SessionFinder.FindAsync(node, id, tokens: null, cancellationToken)).Session ?? ReplicatedSession.New(node, id);
         (note.Principal, note.IdleTimeout, note.AbsoluteTimeout) = (principal, Remembered, Timeout.InfiniteTimeSpan);

@@ -72,7 +72,7 @@ internal static class SessionFinder
     {
         if (await FindHereAsync(node, id, cancellationToken) is { } found) return found;
         // The cache is asked at the same time as the other members, so that nobody waits for one after the other.
-        var kept = node.Keeper is { } keeper ? AskCacheAsync(node, keeper, id, cancellationToken) : null;
+        var kept = node.Backup is { } backup ? AskCacheAsync(node, backup, id, cancellationToken) : null;
         var result = await SearchAsync(node, id, carriesTokens, cancellationToken);
         return await FindHereAsync(node, id, cancellationToken, isAll: result is not SearchResult.Unanswered)
             ?? await FindInCacheAsync(node, id, kept, cancellationToken)
@@ -81,26 +81,26 @@ internal static class SessionFinder
 
     // When all nodes have just started, only the cache has the sessions. But it may still be starting itself, and this node may be too busy
     // with all its visitors to get the answer in time. So the cache is asked again, unless it hangs.
-    private static async Task<CacheAnswer> AskCacheAsync(
-        SessionNode node, CacheKeeper keeper, SessionId id, CancellationToken cancellationToken)
+    private static async Task<BackupReadResult> AskCacheAsync(
+        SessionNode node, SessionBackup backup, SessionId id, CancellationToken cancellationToken)
     {
         var timeLimit = node.Settings.Lookup.Limits.Timeout;
         for (; ; await Task.Delay(timeLimit / 4, node.Clock, cancellationToken))
         {
-            var answer = await keeper.FindAsync(id, cancellationToken);
-            if (answer.IsCertain || !IsStarting(node) || keeper.HasHungFor(timeLimit * 3)) return answer;
+            var answer = await backup.FindAsync(id, cancellationToken);
+            if (answer.IsCertain || !IsStarting(node) || backup.HasHungFor(timeLimit * 3)) return answer;
         }
     }
 
     private static async ValueTask<SessionLookup?> FindInCacheAsync(
-        SessionNode node, SessionId id, Task<CacheAnswer>? kept, CancellationToken cancellationToken)
+        SessionNode node, SessionId id, Task<BackupReadResult>? kept, CancellationToken cancellationToken)
     {
         if (kept is null) return null;
         var answer = await kept;
         if (answer is { IsCertain: true, Pieces: [] }) return null;
         var hasEnded = answer.IsCertain ? await EndedPrincipals.HasEndedAsync(node, answer.Pieces, cancellationToken) : null;
         if (hasEnded is true) return new(null, SessionEndReason.Invalidated, IsCertain: true);
-        return hasEnded is false && await node.Keeper!.BringBackAsync(answer.Pieces, cancellationToken)
+        return hasEnded is false && await node.Backup!.BringBackAsync(answer.Pieces, cancellationToken)
             ? await FindHereAsync(node, id, cancellationToken)
             : new(null, null, IsCertain: false);
     }
@@ -141,7 +141,7 @@ internal static class SessionFinder
     private static bool IsNowhere(SessionNode node, SessionId id, out SessionLookup found)
     {
         found = new(null, null, IsCertain: true);
-        return node is { Keeper: null, IsStopped: false, Board: { IsExpecting: false, Standing: { IsReady: true, View.Members.Length: 1 } } }
+        return node is { Backup: null, IsStopped: false, Board: { IsExpecting: false, Standing: { IsReady: true, View.Members.Length: 1 } } }
             && node.Board is { IsAnyNodeAway: false, MayLackSessions: false } && !node.Board.Sessions.TryGet(id, out _);
     }
 

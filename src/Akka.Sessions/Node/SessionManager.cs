@@ -42,7 +42,7 @@ internal sealed class SessionManager : ISessionManager
                 TransferSharesIn = standing.Transfer.SharesIn,
                 TransferShares = standing.Transfer.Shares,
                 Differences = standing.Differences,
-                IsCacheFailing = node.Keeper is { IsFailing: true },
+                IsCacheFailing = node.Backup is { IsFailing: true },
             };
         }
     }

@@ -53,7 +53,7 @@ internal sealed class SessionNode
     public IActorRef Actor { get; }
 
     /// <summary>Keeps the sessions in a cache; null if there is none.</summary>
-    public CacheKeeper? Keeper { get; private set; }
+    public SessionBackup? Backup { get; private set; }
 
     /// <summary>The application's keys, shared through this actor system.</summary>
     public SharedData<GSet<string>> Keys { get; }
@@ -138,7 +138,7 @@ internal sealed class SessionNode
     /// <summary>This node is not ready from now on. Requests that still arrive are served.</summary>
     public void StopTakingNewWork() => Board.IsStopping = true;
 
-    public void KeepIn(ISessionCache cache) => Keeper = new(_surroundings, Actor, cache);
+    public void KeepIn(ISessionCache cache) => Backup = new(_surroundings, Actor, cache);
 
     /// <summary>
     /// This node is not ready until <see cref="Resume"/>, but stays a member. Completes when the other members and the cache have
@@ -149,7 +149,7 @@ internal sealed class SessionNode
         if (!Board.IsDrained) Log.Drained();
         Board.IsDrained = true;
         await HandOverAsync(cancellationToken);
-        if (Keeper is not null) await Keeper.WriteAllAsync(cancellationToken);
+        if (Backup is not null) await Backup.WriteAllAsync(cancellationToken);
     }
 
     /// <summary>Returns false if the host is stopping.</summary>
@@ -222,7 +222,7 @@ internal sealed class SessionNode
     public async Task StopAsync()
     {
         _isStopped = true;
-        if (Keeper is not null) await Keeper.StopAsync();
+        if (Backup is not null) await Backup.StopAsync();
         try
         {
             await Actor.GracefulStop(StopTimeout);
@@ -250,7 +250,7 @@ internal sealed class SessionNode
         if (_isStopped) return;
         _isRemoved = true;
         // If the host is stopping, the node may have left with its actor system. It writes what is left when the last requests are served.
-        if (!Board.IsStopping) Keeper?.Abandon();
+        if (!Board.IsStopping) Backup?.Abandon();
         End();
     }
 
@@ -258,7 +258,7 @@ internal sealed class SessionNode
     private void End()
     {
         _isStopped = true;
-        Keeper?.Pause();
+        Backup?.Pause();
         Events.Close();
         Board.Standing = Board.Standing with { IsUp = false };
         _ended.TrySetResult();

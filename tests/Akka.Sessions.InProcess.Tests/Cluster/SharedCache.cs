@@ -28,15 +28,15 @@ internal sealed class SharedCache : ISessionCache
     /// <summary>What a node that starts now would find.</summary>
     public string? ValueOf(SessionId id, string name)
     {
-        if (!_entries.TryGetValue(CachedSession.KeyOf(id), out var content)) return null;
-        var state = CachedSession.Read(id, content).Aggregate(SessionState.Empty, (all, piece) => SessionState.Merge(all, piece.State));
+        if (!_entries.TryGetValue(BackupEntry.KeyOf(id), out var content)) return null;
+        var state = BackupEntry.Read(id, content).Aggregate(SessionState.Empty, (all, piece) => SessionState.Merge(all, piece.State));
         return state.Attributes.TryGetValue(name, out var value) ? System.Text.Encoding.UTF8.GetString(value.Span) : null;
     }
 
-    public bool Has(SessionId id) => _entries.ContainsKey(CachedSession.KeyOf(id));
+    public bool Has(SessionId id) => _entries.ContainsKey(BackupEntry.KeyOf(id));
 
     /// <summary>How long it was told to keep a session.</summary>
-    public TimeSpan? LifetimeOf(SessionId id) => _lifetimes[CachedSession.KeyOf(id)];
+    public TimeSpan? LifetimeOf(SessionId id) => _lifetimes[BackupEntry.KeyOf(id)];
 
     /// <summary>What it has now, for <see cref="Restore"/>.</summary>
     public IReadOnlyDictionary<string, byte[]> Copy() => _entries.ToDictionary(StringComparer.Ordinal);
@@ -57,7 +57,7 @@ internal sealed class SharedCache : ISessionCache
     public async ValueTask SetAsync(string key, byte[] content, TimeSpan? lifetime, CancellationToken cancellationToken)
     {
         await AnswerAsync(cancellationToken);
-        if (Refused.Any(id => key == CachedSession.KeyOf(id))) throw new IOException("Too big.");
+        if (Refused.Any(id => key == BackupEntry.KeyOf(id))) throw new IOException("Too big.");
         _lifetimes[key] = lifetime;
         _entries[key] = content;
     }

@@ -70,7 +70,7 @@ internal sealed class Departure : IDisposable
         if (_node.IsStopped) return;
         using var timeout = new CancellationTokenSource(_node.Settings.DrainTimeout, _clock);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-        var kept = _node.Keeper?.WriteAllAsync(deadline.Token);
+        var kept = _node.Backup?.WriteAllAsync(deadline.Token);
         if (!await IsDoneAsync(_node.HandOverAsync(deadline.Token))) _log.NotHandedOver(_node.Settings.DrainTimeout);
         if (kept is not null) await kept;
     }

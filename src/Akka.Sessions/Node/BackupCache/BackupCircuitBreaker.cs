@@ -1,0 +1,68 @@
+namespace Akka.Sessions.BackupCache;
+
+/// <summary>
+/// Limits the calls to a cache that does not answer: one at a time finds out whether it answers again. Any thread may use it.
+/// </summary>
+internal sealed class BackupCircuitBreaker
+{
+    /// <summary>After a failure, nobody asks for so long.</summary>
+    public static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
+
+    // With some clients, a call that the cache does not answer never ends. Then another call follows, each after twice the time, so that
+    // there are only a few, however long the cache hangs.
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private TimeSpan? _since;
+    private TimeSpan _latest;
+    private bool _isAsked;
+
+    /// <summary>Returns for how long the cache has answered nobody who asked.</summary>
+    public TimeSpan LengthAt(TimeSpan now)
+    {
+        lock (_lock) return _since is { } since ? now - since : TimeSpan.Zero;
+    }
+
+    /// <param name="now">The current uptime.</param>
+    /// <param name="isProbe">The cache was silent, and this call finds out whether it answers again. When it is over, call <see
+    /// cref="OnProbeEnded"/>.</param>
+    /// <returns>Whether the cache may be called now.</returns>
+    public bool TryAsk(TimeSpan now, out bool isProbe)
+    {
+        lock (_lock)
+        {
+            isProbe = false;
+            if (_since is not { } since) return true;
+            var soFar = _latest - since;
+            if (now - _latest < (!_isAsked ? Rest : soFar > ProbeTimeout ? soFar : ProbeTimeout)) return false;
+            (_latest, _isAsked, isProbe) = (now, true, true);
+            return true;
+        }
+    }
+
+    /// <summary>The cache has not answered, or has answered with an error.</summary>
+    public void OnFailure(TimeSpan now)
+    {
+        lock (_lock)
+        {
+            _since ??= now;
+            _latest = now;
+        }
+    }
+
+    /// <summary>The cache has answered, however late. Returns <see langword="true"/> if it had been silent.</summary>
+    public bool OnAnswer()
+    {
+        lock (_lock)
+        {
+            var wasSilent = _since is not null;
+            _since = null;
+            return wasSilent;
+        }
+    }
+
+    public void OnProbeEnded()
+    {
+        lock (_lock) _isAsked = false;
+    }
+}

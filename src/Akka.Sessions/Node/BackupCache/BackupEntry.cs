@@ -1,0 +1,77 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Akka.Sessions.BackupCache;
+
+/// <summary>
+/// A session as it is stored in the cache: a version, and then its pieces as members send them. Every later release can read it.
+/// </summary>
+/// <remarks>
+/// Applications may share a cache, keys and even ids, so every entry belongs to a context. The first release wrote no context. Entries of
+/// the default context still have that form, so that nodes of all releases read and write the same ones. Any other context has its own
+/// keys, and its entries name it: so nobody who can write to the cache can give the session of one application to another.
+/// </remarks>
+internal static class BackupEntry
+{
+    /// <summary>The context of an application that does not set one.</summary>
+    public const string DefaultContext = SessionSettings.UsualContext;
+
+    private const byte Version = 1;
+
+    // Followed by one byte with the length of the context, and by the context.
+    private const byte VersionWithContext = 2;
+
+    /// <summary>The key has a hash and not the id, with which whoever reads the cache could take over the session.</summary>
+    public static string KeyOf(SessionId id, string context = DefaultContext) =>
+        context == DefaultContext ? $"akka.sessions:{HashOf(id)}" : $"akka.sessions:{context}:{HashOf(id)}";
+
+    public static byte[] Write(SessionPiece whole, string context = DefaultContext) =>
+        [.. HeaderOf(context), .. PieceParts.Of(whole).SelectMany(part => PieceCodec.Write(part, PieceCodec.NoAuthor))];
+
+    /// <summary>Merges what another member wrote of the session. If that cannot be read, it is replaced.</summary>
+    public static SessionPiece Merge(SessionPiece whole, byte[] other, string context = DefaultContext) =>
+        whole with { State = SessionState.Merge(whole.State, StateIn(whole.Id, other, context)) };
+
+    /// <summary>Whether the cache has everything of a session.</summary>
+    public static bool Covers(byte[] content, SessionPiece whole, string context)
+    {
+        var there = StateIn(whole.Id, content, context);
+        return SessionState.Merge(there, whole.State).Equals(there);
+    }
+
+    /// <exception cref="WireFormatException">The content is not of that id and context, or comes from a later release.</exception>
+    public static SessionPiece[] Read(SessionId id, ReadOnlyMemory<byte> content, string context = DefaultContext)
+    {
+        var header = HeaderOf(context);
+        if (content.IsEmpty || content.Span[0] != header[0])
+        {
+            throw new WireFormatException(
+                $"A cached session of version {(content.IsEmpty ? 0 : content.Span[0])}; context {context} has version {header[0]}.");
+        }
+
+        if (!content.Span.StartsWith(header)) throw new WireFormatException("The cached session belongs to another context.");
+        SessionPiece[] pieces = [.. PieceCodec.Read(content[header.Length..], PieceCodec.NoAuthor)];
+        return Array.TrueForAll(pieces, piece => piece.Id == id)
+            ? pieces
+            : throw new WireFormatException("The entry contains a session that belongs under another key.");
+    }
+
+    // The first release wrote hashes in this form. It must stay, although hashes of ids are shown in another form now.
+    private static string HashOf(SessionId id) => Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes(id.Value)).AsSpan(0, 16));
+
+    private static byte[] HeaderOf(string context) =>
+        context == DefaultContext ? [Version] : [VersionWithContext, (byte)context.Length, .. Encoding.ASCII.GetBytes(context)];
+
+    private static SessionState StateIn(SessionId id, byte[] content, string context)
+    {
+        try
+        {
+            return Read(id, content, context).Aggregate(SessionState.Empty, (state, piece) => SessionState.Merge(state, piece.State));
+        }
+        catch (WireFormatException)
+        {
+            return SessionState.Empty;
+        }
+    }
+}

@@ -1,0 +1,35 @@
+namespace Akka.Sessions.BackupCache;
+
+/// <summary>
+/// Decides how long the cache keeps a session: until it ends here. Accesses are not written one by one. A session that is only read is
+/// written once in each quarter of its idle timeout. So if all nodes crash, it may end that much too early, but never too late.
+/// </summary>
+internal static class BackupLifetimes
+{
+    private const int Parts = 4;
+
+    /// <summary>The time from now; <see langword="null"/> for ever. Zero or less if the session is over.</summary>
+    public static TimeSpan? LifetimeOf(SessionAge age) => age.Remaining == SessionAge.Never ? null : age.Remaining;
+
+    /// <summary>Whether a session is over that the cache still has. Not every cache removes old entries by itself.</summary>
+    public static bool IsOver(SessionState stored, TimeSpan defaultIdleTimeout, DateTimeOffset now) =>
+        SessionAge.UntilAbsoluteEndOf(stored, now) <= TimeSpan.Zero
+        || ((stored.IdleTimeout?.Value ?? defaultIdleTimeout) is var idle && idle >= TimeSpan.Zero && IdleFor(stored, now) >= idle);
+
+    /// <summary>How long a session that was found in the cache has been idle.</summary>
+    public static TimeSpan IdleFor(SessionState stored, DateTimeOffset now) =>
+        stored.LastAccessed is { } accessed && now > accessed ? now - accessed : TimeSpan.Zero;
+
+    /// <summary>Whether the session was used since the last check, and its turn has come.</summary>
+    /// <param name="id">The session. Different sessions have their turns at different times.</param>
+    /// <param name="age">How close the session is to its timeouts.</param>
+    /// <param name="before">The uptime at the last check of all sessions.</param>
+    /// <param name="now">The current uptime.</param>
+    public static bool IsToRenew(SessionId id, SessionAge age, TimeSpan before, TimeSpan now)
+    {
+        if (age.IsEnded || age.IdleTimeout == SessionAge.Never) return false;
+        var part = Math.Max(1, age.IdleTimeout.Ticks / Parts);
+        var shift = (uint)id.GetHashCode() % part;
+        return (now.Ticks + shift) / part != (before.Ticks + shift) / part && age.Idle.Ticks <= part + (now - before).Ticks;
+    }
+}

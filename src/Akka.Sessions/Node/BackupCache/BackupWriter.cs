@@ -1,0 +1,203 @@
+using System.Collections.Concurrent;
+
+namespace Akka.Sessions.BackupCache;
+
+/// <summary>
+/// Writes sessions to the cache, in rounds. Every member that holds a session sees its changes, and <see cref="WriterAssignment"/> chooses the
+/// one that writes them. The others remember a change until they would have noticed that this member is gone, or that the cache accepts
+/// nothing.
+/// </summary>
+#pragma warning disable CA1001 // The semaphore needs no disposal: nobody uses its wait handle.
+internal sealed class BackupWriter
+#pragma warning restore CA1001
+{
+    private const int WritesAtOnce = 16;
+
+    // The timeout of one round.
+    private static readonly TimeSpan RoundTimeout = TimeSpan.FromSeconds(10);
+
+    // Longer than the cluster needs to notice that a member cannot be reached.
+    private static readonly TimeSpan Remembered = TimeSpan.FromSeconds(20);
+
+    private readonly ManagerSurroundings _node;
+    private readonly BackupEntryWriter _entries;
+    private readonly ChangedSessions _changes = new();
+    private readonly PendingBackups _waiting;
+    private readonly WriterAssignment _writers;
+    private readonly BackupLossDetector _losses;
+    private readonly SemaphoreSlim _turn = new(1);
+    private volatile bool _isFailing;
+    private TimeSpan _tookNoneUntil;
+    private TimeSpan _renewedAt;
+    private bool _hasGivenUp;
+
+    /// <param name="node">The node whose sessions are written.</param>
+    /// <param name="calls">Calls the cache.</param>
+    /// <param name="period">The time between two rounds.</param>
+    public BackupWriter(ManagerSurroundings node, BackupCacheClient calls, TimeSpan period)
+    {
+        _node = node;
+        _entries = new(node.Settings.Context, node.Settings.IdleTimeout, calls, node.Clock);
+        _waiting = new(node.Settings.CacheInterval, node.Settings.MaxTombstones);
+        _writers = new(node.Self, period);
+        _losses = new(new(node.Settings.Context, node.Self, calls));
+        _renewedAt = node.Clock.GetUptime();
+        node.Board.Sessions.Changes = _changes;
+    }
+
+    /// <summary>Whether the last attempt to write failed, or the cache has lost sessions that have not been written again.</summary>
+    public bool IsFailing => _isFailing;
+
+    /// <param name="isLast">Writes all changes, also those that other members should write: this node, or all nodes, may be gone
+    /// soon.</param>
+    /// <param name="cancellationToken">Cancels the round.</param>
+    /// <returns>Whether the cache has everything that this node should write.</returns>
+    public async Task<bool> WriteAsync(bool isLast, CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            var now = _node.Clock.GetUptime();
+            Collect(now);
+            // A node that stops must notice soon that the cache hangs.
+            var soon = _node.Settings.Lookup.Limits.Timeout;
+            var callTimeout = isLast && soon < BackupEntryWriter.CallTimeout ? soon : BackupEntryWriter.CallTimeout;
+            try
+            {
+                await LookForLossesAsync(isLast, now, callTimeout, cancellationToken);
+                await WriteAsync(ToWrite(isLast, now), isLast, now, cancellationToken);
+            }
+            catch (Exception failure)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                Judge(ToWrite(isLast, now).Count, takesAny: false, failure, now);
+            }
+
+            return !_isFailing;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    // Collects what has changed, and sessions that were only read but would expire too early in the cache.
+    private void Collect(TimeSpan now)
+    {
+        _waiting.RemoveForgotten(now);
+        foreach (var session in _changes.Take()) Add(session, now);
+        var standing = _node.Board.Standing;
+        _writers.Note(_losses.WritersIn(standing.View), standing.Placement, now);
+        if (now - _renewedAt < _node.Settings.AccessInterval) return;
+        var moment = _node.Clock.GetMoment();
+        foreach (var session in _node.Board.Sessions.All)
+        {
+            if (SessionHandle.IsLive(session.State)
+                && BackupLifetimes.IsToRenew(session.Id, session.AgeAt(moment, _node.Settings.IdleTimeout), _renewedAt, now)
+                && _writers.IsOurs(session.Id, now))
+            {
+                Add(session, now);
+            }
+        }
+
+        _renewedAt = now;
+    }
+
+    private void Add(SessionHandle session, TimeSpan now)
+    {
+        // Entries of the distributed cache are not written to another cache.
+        if (CacheKey.IsShelf(session.Id)) return;
+        var given = _waiting.Add(session, now);
+        if (given > 0 && !_hasGivenUp) _node.Log.CachedEndsGivenUp(given, _node.Settings.MaxTombstones);
+        _hasGivenUp |= given > 0;
+    }
+
+    // This node had what was lost, so all its sessions count as changed. Even ended ones: they may live in an older copy of the cache.
+    private async Task LookForLossesAsync(bool isLast, TimeSpan now, TimeSpan callTimeout, CancellationToken cancellationToken)
+    {
+        var loss = await _losses.LookAsync(_node.Board.Standing, isLast, now, callTimeout, cancellationToken);
+        if (loss is BackupLoss.None) return;
+        if (loss is BackupLoss.Lost)
+        {
+            _isFailing = true;
+            _node.Log.CacheHasLost(_node.Board.Sessions.LiveCount);
+        }
+
+        foreach (var session in _node.Board.Sessions.All.Where(session => !session.State.IsEmpty)) Add(session, now);
+    }
+
+    // Changes that other members should write are forgotten when those have had the time, unless the cache accepted none.
+    private List<PendingBackup> ToWrite(bool isLast, TimeSpan now)
+    {
+        var chosen = new List<PendingBackup>();
+        foreach (var session in _waiting.All.ToList())
+        {
+            var isLeftToOthers = IsLeftToOthers(session);
+            if ((!isLeftToOthers && (isLast || session.IsWritten)) || _writers.IsOurs(session.Id, session.Since)) chosen.Add(session);
+            else if (isLeftToOthers || (now - session.Since > Remembered && now - _tookNoneUntil > Remembered)) _waiting.Remove(session.Id);
+        }
+
+        // Sessions that the cache has refused come last, so that they don't keep others waiting. If several nodes stop together, each
+        // begins with its own.
+        return [.. chosen.OrderBy(session => session.Refusals).ThenBy(session => isLast && !_writers.IsOurs(session.Id, session.Since))];
+    }
+
+    // It has gone from here, because only other members hold it. What is known of it may be out of date: it may even have ended since.
+    private bool IsLeftToOthers(PendingBackup waiting) => waiting.Session is { } session
+        && !(_node.Board.Sessions.TryGet(waiting.Id, out var here) && ReferenceEquals(here, session));
+
+    // If the cache refuses one session, the others are still written. If it accepts none at all, the rest waits for the next round.
+    private async Task WriteAsync(List<PendingBackup> sessions, bool isLast, TimeSpan now, CancellationToken cancellationToken)
+    {
+        if (sessions.Count > 0) await _losses.BeginAsync(BackupEntryWriter.CallTimeout, cancellationToken);
+        var tried = new ConcurrentDictionary<SessionId, (PendingBackup Session, Exception? Failure)>();
+        var (takesAny, isSilent) = (false, false);
+        var isShared = isLast || !_writers.AreSettled || _losses.HasNonWriters;
+        using var timeout = new CancellationTokenSource(isLast ? Timeout.InfiniteTimeSpan : RoundTimeout, _node.Clock);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        await Parallel.ForEachAsync(sessions, new ParallelOptions { MaxDegreeOfParallelism = WritesAtOnce }, async (session, _) =>
+        {
+            if (isSilent || linked.IsCancellationRequested || (!takesAny && tried.Count >= WritesAtOnce)) return;
+            try
+            {
+                var isDone = await _entries.WriteAsync(session, isShared, _losses.HasNonWriters, linked.Token);
+                tried[session.Id] = (session with { IsWritten = !isDone }, null);
+                takesAny = true;
+            }
+            catch (Exception failure) when (!linked.IsCancellationRequested)
+            {
+                tried[session.Id] = (session, failure);
+                isSilent |= failure is TimeoutException;
+            }
+            catch (Exception)
+            {
+                // The time of the round is over. The session waits for the next one.
+            }
+        });
+
+        foreach (var (session, failure) in tried.Values)
+        {
+            if (failure is not null) _waiting.Update(session with { Refusals = session.Refusals + 1 });
+            else if (session.IsWritten) _waiting.Update(session);
+            else _waiting.Remove(session.Id);
+        }
+
+        var refused = tried.Values.FirstOrDefault(one => one.Failure is not null).Failure;
+        // Even if single sessions were refused: writing everything again would not help them.
+        if (tried.Count == sessions.Count) takesAny |= await _losses.MarkAsync(BackupEntryWriter.CallTimeout, cancellationToken) || sessions.Count == 0;
+        Judge(sessions.Count - tried.Values.Count(one => one.Failure is null), takesAny, refused, now);
+    }
+
+    private void Judge(int unwritten, bool takesAny, Exception? failure, TimeSpan now)
+    {
+        var isFailing = unwritten > 0 || failure is not null || _losses.IsLost;
+        if (_isFailing && !isFailing) _node.Log.CacheWrittenAgain();
+        else if (!_isFailing && failure is not null) _node.Log.CacheNotWritten(unwritten, failure);
+        // A member without this cache does not write what it sends.
+        var mayComeFromNonWriters = _losses.HasNonWriters && !_node.Board.Standing.Placement.IsEverywhere;
+        (_isFailing, _changes.AreWritten) = (isFailing, takesAny && !mayComeFromNonWriters);
+        _node.Board.Counters[Figure.CacheWaiting] = unwritten;
+        if (!takesAny) _tookNoneUntil = now;
+        else _hasGivenUp = false;
+    }
+}

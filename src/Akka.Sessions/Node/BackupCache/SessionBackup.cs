@@ -1,0 +1,146 @@
+using Akka.Actor;
+
+namespace Akka.Sessions.BackupCache;
+
+/// <summary>
+/// Keeps the cluster's sessions in a cache. Writes changes in the background, and looks there for sessions that no member knows.
+/// </summary>
+#pragma warning disable CA1001 // The token source needs no disposal: nobody uses its wait handle.
+internal sealed class SessionBackup
+#pragma warning restore CA1001
+{
+    // To write what is left, when the node has handed over and has served its last requests.
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly ManagerSurroundings _node;
+    private readonly IActorRef _manager;
+    private readonly BackupCacheClient _calls;
+    private readonly BackupWriter _writer;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Task _writing;
+    private readonly Lazy<Task> _end;
+    private volatile bool _isAbandoned;
+    private int _isUnread;
+
+    public SessionBackup(ManagerSurroundings node, IActorRef manager, ISessionCache cache)
+    {
+        (_node, _manager) = (node, manager);
+        _calls = new(cache, node.Clock);
+        _writer = new(node, _calls, Period);
+        _end = new(EndAsync);
+        _writing = WriteBehindAsync();
+    }
+
+    /// <summary>Whether the last attempt to write failed, or the cache has lost sessions that have not been written again.</summary>
+    public bool IsFailing => _writer.IsFailing;
+
+    // Half of the interval: a change waits for that long at most, and may then take the other half.
+    private TimeSpan Period => _node.Settings.CacheInterval / 2;
+
+    /// <inheritdoc cref="BackupCacheClient.HasHungFor"/>
+    public bool HasHungFor(TimeSpan time) => _calls.HasHungFor(time);
+
+    /// <summary>Looks in the cache for a session that is not here, for as long as other members are asked.</summary>
+    public async Task<BackupReadResult> FindAsync(SessionId id, CancellationToken cancellationToken)
+    {
+        var settings = _node.Settings;
+        try
+        {
+            var content = await _calls.GetAsync(BackupEntry.KeyOf(id, settings.Context), settings.Lookup.Limits.Timeout, cancellationToken);
+            Volatile.Write(ref _isUnread, 0);
+            if (content is null) return new(IsCertain: true, []);
+            var pieces = BackupEntry.Read(id, content, settings.Context);
+            var now = _node.Clock.GetUtcNow();
+            // The last access may have been timed by the clock of another node.
+            if (Array.Exists(pieces, piece => BackupLifetimes.IsOver(piece.State, settings.IdleTimeout, now - settings.MaxClockSkew)))
+                return new(IsCertain: true, []);
+            return new(IsCertain: true, Array.ConvertAll(pieces, piece => piece with { IdleFor = BackupLifetimes.IdleFor(piece.State, now) }));
+        }
+        catch (WireFormatException unreadable)
+        {
+            _node.Log.CachedSessionUnreadable(id, unreadable.Message);
+            return new(IsCertain: true, []);
+        }
+        catch (Exception failure)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (Interlocked.Exchange(ref _isUnread, 1) == 0) _node.Log.CacheNotRead(failure);
+            return new(IsCertain: false, []);
+        }
+    }
+
+    /// <summary>Gives all members a session that none of them knows.</summary>
+    /// <returns>Whether the session is here now.</returns>
+    public async Task<bool> BringBackAsync(SessionPiece[] pieces, CancellationToken cancellationToken)
+    {
+        var merged = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _manager.Tell(new BroughtBack(pieces, merged), ActorRefs.NoSender);
+        try
+        {
+            await merged.Task.WaitAsync(_node.Settings.CommitTimeout, _node.Clock, cancellationToken);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            // The node is stopping.
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// Writes all changes, also those that other members should write: this node, or all of them, may be gone in a moment.
+    /// </summary>
+    /// <returns>Whether the cache has everything.</returns>
+    public async Task<bool> WriteAllAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _writer.WriteAsync(isLast: true, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The cluster has removed this node: the others, or this node's next life, know better what the cache should have.</summary>
+    public void Abandon()
+    {
+        _isAbandoned = true;
+        Pause();
+    }
+
+    /// <summary>Stops writing until <see cref="StopAsync"/>.</summary>
+    public void Pause() => _stopping.Cancel();
+
+    /// <summary>Writes what is left, and stops for good.</summary>
+    public Task StopAsync() => _end.Value;
+
+    private async Task EndAsync()
+    {
+        await _stopping.CancelAsync();
+        await _writing;
+        if (_isAbandoned) return;
+        using var timeout = new CancellationTokenSource(EndTimeout, _node.Clock);
+        if (!await WriteAllAsync(timeout.Token)) _node.Log.StoppedBeforeCacheHadAll();
+    }
+
+    private async Task WriteBehindAsync()
+    {
+        using var timer = new PeriodicTimer(Period, _node.Clock);
+        try
+        {
+            do await _writer.WriteAsync(isLast: false, _stopping.Token);
+            while (await timer.WaitForNextTickAsync(_stopping.Token));
+        }
+        catch (OperationCanceledException)
+        {
+            // StopAsync writes what is left.
+        }
+    }
+}
+
+/// <summary>What the cache has of a session.</summary>
+/// <param name="IsCertain">The cache has answered.</param>
+/// <param name="Pieces">The session; empty if the cache has none that still lives.</param>
+internal readonly record struct BackupReadResult(bool IsCertain, SessionPiece[] Pieces);

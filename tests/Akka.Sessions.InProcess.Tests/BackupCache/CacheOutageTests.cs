@@ -1,0 +1,184 @@
+using Akka.Sessions.InProcess.Tests.Cluster;
+
+namespace Akka.Sessions.InProcess.Tests.BackupCache;
+
+/// <summary>A cache that is down, hangs, refuses or loses something: no request waits for it, and nothing is lost.</summary>
+public sealed class CacheOutageTests
+{
+    private const string Hurry = "akka.sessions.cache-interval = 100 ms\n";
+
+    private readonly SharedCache _cache = new();
+
+    [Fact]
+    public async Task A_cache_that_is_down_costs_no_request_anything_and_gets_everything_later()
+    {
+        await using var cluster = await SessionCluster.StartAsync(1, Hurry, cache: _cache);
+        _cache.IsDown = true;
+
+        var id = await cluster[0].CreateAsync("cart", "eggs");
+
+        await Eventually.HoldsAsync("degraded", () => cluster[0].Manager.Status is { IsCacheFailing: true, IsReady: true });
+        Assert.True(cluster[0].Log.Says("The cache accepts no sessions"), "It is logged.");
+        _cache.IsDown = false;
+        await Eventually.HoldsAsync("kept", () => _cache.ValueOf(id, "cart") == "eggs");
+        await Eventually.HoldsAsync("healthy", () => !cluster[0].Manager.Status.IsCacheFailing);
+    }
+
+    [Fact]
+    public async Task Sessions_that_the_cache_refuses_hold_up_no_other()
+    {
+        await using var cluster = await SessionCluster.StartAsync(1, Hurry, cache: _cache);
+        var refused = Enumerable.Range(0, 40).Select(_ => cluster[0].Manager.Create()).ToList();
+        _cache.Refused = [.. refused.Select(session => session.Id)];
+        foreach (var session in refused)
+        {
+            session.Set("cart", SessionSteps.Bytes("eggs"));
+            await session.CommitAsync();
+        }
+
+        await Eventually.HoldsAsync("degraded", () => cluster[0].Manager.Status.IsCacheFailing);
+
+        var ids = await cluster[0].CreateAsync(50);
+
+        await Eventually.HoldsAsync("the others kept", () => ids.TrueForAll(_cache.Has));
+        Assert.DoesNotContain(refused, session => _cache.Has(session.Id));
+    }
+
+    [Fact]
+    public async Task A_cache_that_never_answers_leaves_it_open_whether_an_unknown_session_lives()
+    {
+        await using var cluster = await SessionCluster.StartAsync(1, Hurry + "akka.sessions.lookup.timeout = 100 ms", cache: _cache);
+        _cache.Hangs = true;
+
+        var id = await cluster[0].CreateAsync("cart", "eggs");
+        var unknown = await cluster[0].Manager.FindAsync(SessionId.New());
+
+        Assert.Equal("eggs", await cluster[0].ReadAsync(id, "cart"));
+        Assert.Null(unknown.Session);
+        Assert.False(unknown.IsCertain, "It may be in the cache.");
+    }
+
+    [Fact]
+    public async Task A_node_that_starts_before_the_cache_does_finds_the_sessions_in_it()
+    {
+        await using var cluster = await SessionCluster.StartAsync(1, Hurry, cache: _cache);
+        var id = await cluster[0].CreateAsync("cart", "eggs");
+        await Eventually.HoldsAsync("kept", () => _cache.Has(id));
+        await cluster.CrashAsync(0);
+        _cache.IsDown = true;
+
+        // So that it counts as just started however slow the machine is.
+        var node = cluster.Start(0, "akka.sessions.lookup.timeout = 1 m");
+        var reading = node.ReadAsync(id, "cart");
+        await Eventually.HoldsAsync("it has asked in vain", () => node.Log.Says("[2102]"));
+        _cache.IsDown = false;
+
+        Assert.Equal("eggs", await reading);
+    }
+
+    [Fact]
+    public async Task When_the_node_that_was_to_write_is_gone_another_one_does()
+    {
+        await using var cluster = await SessionCluster.StartAsync(2, Hurry, cache: _cache);
+        _cache.IsDown = true;
+        var ids = await cluster[0].CreateAsync(10);
+
+        await cluster.CrashAsync(0);
+        _cache.IsDown = false;
+
+        await Eventually.HoldsAsync("all kept", () => ids.TrueForAll(_cache.Has));
+    }
+
+    [Fact]
+    public async Task What_waits_when_a_node_joins_is_written_all_the_same()
+    {
+        await using var cluster = await SessionCluster.StartSomeAsync(1, 2, Hurry, _cache);
+        var ended = await cluster[0].CreateAsync(20);
+        await Eventually.HoldsAsync("kept", () => ended.TrueForAll(_cache.Has));
+        _cache.IsDown = true;
+        foreach (var id in ended) await (await cluster[0].OpenAsync(id)).InvalidateAsync();
+        var created = await cluster[0].CreateAsync(20);
+
+        cluster.Start(1);
+        await cluster.AllReadyAsync();
+        _cache.IsDown = false;
+
+        await Eventually.HoldsAsync("changes kept", () => created.TrueForAll(_cache.Has));
+        await Eventually.HoldsAsync("ends kept", () => !ended.Exists(_cache.Has));
+    }
+
+    [Fact]
+    public async Task What_waits_while_all_nodes_are_restarted_in_turn_is_written_when_the_cache_is_back()
+    {
+        await using var cluster = await SessionCluster.StartAsync(2, Hurry, cache: _cache);
+        _cache.IsDown = true;
+        var ids = await cluster[0].CreateAsync(20);
+
+        await cluster.RestartAsync(0);
+        await cluster.RestartAsync(1);
+        Assert.All(cluster.Running, node => Assert.True(node.Manager.Status.IsCacheFailing, "It is known at once."));
+        _cache.IsDown = false;
+
+        await Eventually.HoldsAsync("all kept", () => ids.TrueForAll(_cache.Has));
+        await Eventually.HoldsAsync("healthy", () => cluster.Running.All(node => !node.Manager.Status.IsCacheFailing));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task What_the_cache_has_lost_is_written_again_before_all_nodes_have_stopped(bool isNoticedAtOnce)
+    {
+        // Alone: another node would remember for a while what this one has written.
+        await using var cluster = await SessionCluster.StartAsync(1, Hurry, cache: _cache);
+        var ids = await cluster[0].CreateAsync(30);
+        var ended = await cluster[0].CreateAsync(10);
+        await Eventually.HoldsAsync("kept", () => ids.Concat(ended).All(_cache.Has));
+        var before = _cache.Copy();
+        foreach (var id in ids) await cluster[0].SetAsync(id, "cart", "eggs and milk", CommitLevel.None);
+        foreach (var id in ended) await (await cluster[0].OpenAsync(id)).InvalidateAsync();
+        await Eventually.HoldsAsync("changes kept", () => ids.TrueForAll(IsWhole) && !ended.Exists(_cache.Has));
+
+        _cache.Restore(before);
+        if (isNoticedAtOnce) await Eventually.HoldsAsync("written again", () => ids.TrueForAll(IsWhole) && !ended.Exists(_cache.Has));
+        await cluster.LeaveAsync(0);
+
+        Assert.All(ids, id => Assert.Equal("eggs and milk", _cache.ValueOf(id, "cart")));
+        Assert.DoesNotContain(ended, _cache.Has);
+
+        bool IsWhole(SessionId id) => _cache.ValueOf(id, "cart") == "eggs and milk";
+    }
+
+    [Fact]
+    public async Task Who_asks_a_cache_that_hangs_waits_no_longer_than_promised_and_few_wait_at_all()
+    {
+        var cache = new SharedCache { IgnoresTokens = true };
+        await using var cluster = await SessionCluster.StartAsync(1, Hurry + "akka.sessions.lookup.timeout = 200 ms", cache: cache);
+        cache.Hangs = true;
+
+        for (var round = 0; round < 5; round++)
+        {
+            var found = await Task.WhenAll(
+                Enumerable.Range(0, 100).Select(_ => cluster[0].Manager.FindAsync(SessionId.New()).AsTask()));
+            Assert.All(found, one => Assert.False(one.IsCertain, "It may be in the cache."));
+        }
+
+        Assert.InRange(cache.Hanging, 1, 70);
+        cache.Hangs = false;
+        await Eventually.HoldsAsync("asked again", () => cluster[0].Manager.FindAsync(SessionId.New()).AsTask().Result.IsCertain);
+    }
+
+    [Fact]
+    public async Task A_node_that_stops_beside_a_cache_that_hangs_says_so_and_blames_no_member()
+    {
+        var cache = new SharedCache { IgnoresTokens = true };
+        await using var cluster = await SessionCluster.StartAsync(2, "akka.sessions.drain-timeout = 1 h", cache: cache);
+        var node = cluster[0];
+        cache.Hangs = true;
+        await node.CreateAsync("cart", "eggs");
+
+        await cluster.LeaveAsync(0);
+
+        Assert.True(node.Log.Says("stopped before the cache had all changes"), "It names the cache.");
+        Assert.False(node.Log.Says("Stopped before every node"), "The members have everything.");
+    }
+}

@@ -1,0 +1,178 @@
+using Akka.Sessions.InProcess.Tests.Cluster;
+
+namespace Akka.Sessions.InProcess.Tests.BackupCache;
+
+/// <summary>Sessions in a cache beside the cluster: they outlive all nodes.</summary>
+public sealed class CacheTests
+{
+    private const string Hurry = "akka.sessions.cache-interval = 100 ms\n";
+
+    private readonly SharedCache _cache = new();
+
+    [Fact]
+    public async Task Sessions_outlive_all_nodes_and_ended_ones_do_not()
+    {
+        await using var cluster = await SessionCluster.StartAsync(3, Hurry, cache: _cache);
+        var ids = new List<SessionId>();
+        for (var at = 0; at < 12; at++) ids.Add(await cluster[at % 3].CreateAsync("cart", "empty"));
+        for (var at = 0; at < 12; at++) await cluster[(at + 1) % 3].SetAsync(ids[at], "cart", $"{at} eggs", CommitLevel.None);
+        var ended = await cluster[0].CreateAsync("cart", "ordered");
+        await Eventually.HoldsAsync("kept", () => _cache.Has(ended));
+        await (await cluster[1].OpenAsync(ended)).InvalidateAsync();
+        var renamed = await cluster[2].OpenAsync(await cluster[0].CreateAsync("user", "ann"));
+        var former = renamed.Id;
+        await renamed.RotateIdAsync();
+        await Eventually.HoldsAsync("all changes kept", () => ids.Index().All(id => _cache.ValueOf(id.Item, "cart") == $"{id.Index} eggs"));
+        await Eventually.HoldsAsync("ends kept", () => !_cache.Has(ended) && !_cache.Has(former) && _cache.Has(renamed.Id));
+
+        await cluster.CrashAsync(0, 1, 2);
+        for (var index = 0; index < 3; index++) cluster.Start(index);
+        await cluster.AllReadyAsync();
+
+        for (var at = 0; at < 12; at++) Assert.Equal($"{at} eggs", await cluster[at % 3].ReadAsync(ids[at], "cart"));
+        Assert.Equal("ann", await cluster[0].ReadAsync(renamed.Id, "user"));
+        foreach (var gone in new[] { ended, former })
+        {
+            var found = await cluster[0].Manager.FindAsync(gone);
+            Assert.Null(found.Session);
+            Assert.True(found.IsCertain, "The cache says that it has none.");
+        }
+
+        // Back on all nodes, not only where it was asked for.
+        await Eventually.HoldsAsync("on every node", () => cluster.Running.All(node => node.Manager.Status.SessionCount == 13));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("akka.sessions.copies = 2")]
+    public async Task Who_ends_all_sessions_of_somebody_ends_those_that_only_the_cache_has(string copies)
+    {
+        await using var cluster = await SessionCluster.StartAsync(3, Hurry + copies, cache: _cache);
+        var (stolen, others) = (await CreateForAsync(cluster[0], "ann"), await CreateForAsync(cluster[1], "ben"));
+        await RestartAllAsync(cluster, stolen, others);
+
+        Assert.Equal(0, await cluster[0].Manager.EndAllOfAsync("ann"));
+        var next = await CreateForAsync(cluster[1], "ann");
+
+        Assert.Equal(SessionEndReason.Invalidated, await cluster[2].EndOfAsync(stolen));
+        // What was ended stays so, and what has begun since lives.
+        await RestartAllAsync(cluster, next, EndedPrincipals.IdOf("ann"));
+        Assert.Equal(SessionEndReason.Invalidated, await cluster[1].EndOfAsync(stolen));
+        foreach (var id in new[] { others, next }) Assert.NotNull((await cluster[2].Manager.FindAsync(id)).Session);
+    }
+
+    [Fact]
+    public async Task What_changed_just_before_a_good_stop_is_kept_too()
+    {
+        await using var cluster = await SessionCluster.StartAsync(1, "akka.sessions.cache-interval = 1 h", cache: _cache);
+        var id = await cluster[0].CreateAsync("cart", "eggs");
+
+        await cluster.LeaveAsync(0);
+
+        Assert.Equal("eggs", _cache.ValueOf(id, "cart"));
+    }
+
+    [Fact]
+    public async Task What_a_node_gets_from_others_that_have_no_cache_is_kept_too()
+    {
+        await using var cluster = await SessionCluster.StartSomeAsync(1, 2, Hurry);
+        var ids = await cluster[0].CreateAsync(20);
+        cluster.Cache = _cache;
+
+        cluster.Start(1);
+
+        await Eventually.HoldsAsync("all kept", () => ids.TrueForAll(_cache.Has));
+        await (await cluster[0].OpenAsync(ids[0])).InvalidateAsync();
+        await cluster[0].SetAsync(ids[1], "cart", "milk", CommitLevel.None);
+        await Eventually.HoldsAsync("changes kept", () => !_cache.Has(ids[0]) && _cache.ValueOf(ids[1], "cart") == "milk");
+    }
+
+    [Fact]
+    public async Task Clusters_of_two_contexts_share_a_cache_and_no_session()
+    {
+        await using var shop = await SessionCluster.StartAsync(1, Hurry + "akka.sessions.context = shop", cache: _cache);
+        await using var admin = await SessionCluster.StartAsync(1, Hurry + "akka.sessions.context = admin", cache: _cache);
+        await using var other = await SessionCluster.StartAsync(1, Hurry, cache: _cache);
+        var id = await shop[0].CreateAsync("cart", "eggs");
+        await Eventually.HoldsAsync("kept", () => _cache.Copy().ContainsKey(BackupEntry.KeyOf(id, "shop")));
+
+        foreach (var stranger in new[] { admin, other })
+        {
+            Assert.Null((await stranger[0].Manager.FindAsync(id)).Session);
+            // The plain UseSession() gives the same id to whoever shares its cookie and keys.
+            var own = stranger[0].Manager.Create(id);
+            own.Set("cart", SessionSteps.Bytes("nails"));
+            await own.CommitAsync();
+            await own.InvalidateAsync();
+            await stranger.LeaveAsync(0);
+        }
+
+        await shop.CrashAsync(0);
+        shop.Start(0);
+        await shop.AllReadyAsync();
+        Assert.Equal("eggs", await shop[0].ReadAsync(id, "cart"));
+    }
+
+    [Fact]
+    public async Task The_cache_keeps_a_session_as_long_as_it_would_live_here()
+    {
+        await using var cluster = await SessionCluster.StartAsync(1, Hurry, cache: _cache);
+        var idle = cluster[0].Manager.Create();
+        var signIn = cluster[0].Manager.Create();
+        (signIn.IdleTimeout, signIn.AbsoluteTimeout) = (Timeout.InfiniteTimeSpan, TimeSpan.FromMinutes(20));
+        var endless = cluster[0].Manager.Create();
+        endless.IdleTimeout = Timeout.InfiniteTimeSpan;
+        foreach (var session in new[] { idle, signIn, endless })
+        {
+            session.Set("a", [1]);
+            await session.CommitAsync();
+        }
+
+        await Eventually.HoldsAsync("kept", () => _cache.Has(idle.Id) && _cache.Has(signIn.Id) && _cache.Has(endless.Id));
+
+        Assert.InRange(_cache.LifetimeOf(idle.Id)!.Value, TimeSpan.FromMinutes(15), TimeSpan.FromMinutes(20));
+        Assert.InRange(_cache.LifetimeOf(signIn.Id)!.Value, TimeSpan.FromMinutes(15), TimeSpan.FromMinutes(20));
+        Assert.Null(_cache.LifetimeOf(endless.Id));
+    }
+
+    [Theory]
+    [InlineData(19, "eggs")]
+    [InlineData(30, null)]
+    public async Task After_an_outage_a_session_comes_back_unless_it_would_be_over(int minutes, string? cart)
+    {
+        var clock = new ShiftedTime();
+        await using var cluster = await SessionCluster.StartAsync(1, Hurry, clock, _cache);
+        var id = await cluster[0].CreateAsync("cart", "eggs");
+        await Eventually.HoldsAsync("kept", () => _cache.Has(id));
+        await cluster.CrashAsync(0);
+
+        clock.Pass(TimeSpan.FromMinutes(minutes));
+        cluster.Start(0);
+        await cluster.AllReadyAsync();
+
+        var found = await cluster[0].Manager.FindAsync(id);
+        Assert.Equal(cart, found.Session is null ? null : await cluster[0].ReadAsync(id, "cart"));
+
+        // To come back is no access: a sign-in that lives by its renewals would begin another life.
+        clock.Pass(TimeSpan.FromMinutes(2));
+        Assert.Null((await cluster[0].Manager.FindAsync(id)).Session);
+    }
+
+    private static async Task<SessionId> CreateForAsync(ClusterNode node, string principal)
+    {
+        var session = node.Manager.Create();
+        session.Principal = principal;
+        await session.CommitAsync();
+        return session.Id;
+    }
+
+    // None of them hands over anything. What the cache must have by then is said.
+    private async Task RestartAllAsync(SessionCluster cluster, params SessionId[] kept)
+    {
+        await Eventually.HoldsAsync("kept", () => Array.TrueForAll(kept, _cache.Has));
+        int[] all = [.. Enumerable.Range(0, cluster.Size)];
+        await cluster.CrashAsync(all);
+        foreach (var index in all) cluster.Start(index);
+        await cluster.AllReadyAsync();
+    }
+}

@@ -1,0 +1,80 @@
+using Akka.Sessions.Tests.Transport;
+
+namespace Akka.Sessions.Tests.BackupCache;
+
+/// <summary>
+/// What stands in caches. A test that fails here means that sessions which people have stored can't be read any more: add a version, and
+/// go on reading this one.
+/// </summary>
+public sealed class BackupEntryTests
+{
+    private const string Golden =
+        "010a650a610a10000102030405060708090a0b0c0d0e0f210000090a45a99c012d0d00000032110a01611203010203208080" +
+        "242d0c00000032060a01621201083811420e0880be9201108080241d0c0000004a0b0801108080241d0c00000052050a0361" +
+        "6e6e1011";
+
+    private static readonly SessionPiece Whole = Samples.Pieces["whole"];
+
+    [Fact]
+    public void A_stored_session_keeps_its_bytes()
+    {
+        Assert.Equal(Golden, Convert.ToHexStringLower(BackupEntry.Write(Whole)));
+        Assert.Equal(Whole, Assert.Single(BackupEntry.Read(Whole.Id, Convert.FromHexString(Golden))));
+    }
+
+    [Fact]
+    public void A_stored_session_keeps_its_key() =>
+        Assert.Equal("akka.sessions:ilvbTMFRZBJsbvJmjendJA", BackupEntry.KeyOf(new SessionId("AAAAAAAAAAAAAAAAAAAAAA")));
+
+    [Fact]
+    public void Its_key_does_not_tell_its_id()
+    {
+        var key = BackupEntry.KeyOf(Whole.Id);
+
+        Assert.StartsWith("akka.sessions:", key, StringComparison.Ordinal);
+        Assert.DoesNotContain(Whole.Id.Value, key, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_later_version_and_the_session_of_another_are_refused()
+    {
+        var content = BackupEntry.Write(Whole);
+
+        Assert.Throws<WireFormatException>(() => BackupEntry.Read(SessionId.New(), content));
+        Assert.Throws<WireFormatException>(() => BackupEntry.Read(Whole.Id, Array.Empty<byte>()));
+        content[0]++;
+        var refused = Assert.Throws<WireFormatException>(() => BackupEntry.Read(Whole.Id, content));
+        Assert.Contains("version 2", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void What_is_stored_belongs_to_its_context()
+    {
+        var shop = BackupEntry.Write(Whole, "shop");
+
+        Assert.Equal(Whole, Assert.Single(BackupEntry.Read(Whole.Id, shop, "shop")));
+        foreach (var stranger in new[] { "admin", "shops", "sho", BackupEntry.DefaultContext })
+        {
+            Assert.NotEqual(BackupEntry.KeyOf(Whole.Id, "shop"), BackupEntry.KeyOf(Whole.Id, stranger));
+            Assert.Throws<WireFormatException>(() => BackupEntry.Read(Whole.Id, shop, stranger));
+        }
+
+        // What the first release wrote says nothing of its context.
+        Assert.Throws<WireFormatException>(() => BackupEntry.Read(Whole.Id, Convert.FromHexString(Golden), "shop"));
+    }
+
+    [Fact]
+    public void What_two_members_wrote_is_merged()
+    {
+        var one = Write("a", 1);
+        var other = Write("b", 2);
+
+        var merged = BackupEntry.Merge(one, BackupEntry.Write(other));
+
+        Assert.Equal(["a", "b"], merged.State.Attributes.LiveNames);
+        Assert.Equal(one, BackupEntry.Merge(one, [1, 2, 3]));
+    }
+
+    private static SessionPiece Write(string name, int writer) => new(Whole.Id, SessionState.Empty.Write(
+        new() { Attributes = new Dictionary<string, byte[]?> { [name] = [7] } }, DateTimeOffset.UnixEpoch.AddSeconds(writer), writer).State);
+}

@@ -1,0 +1,48 @@
+namespace Akka.Sessions.Tests.BackupCache;
+
+public sealed class PendingBackupsTests
+{
+    private const int MostEnded = 100;
+
+    private readonly DigestIndex _digests = new();
+    private readonly PendingBackups _waiting = new(TimeSpan.FromSeconds(5), MostEnded);
+
+    [Fact]
+    public void Sessions_that_expire_while_the_cache_is_down_do_not_pile_up()
+    {
+        var most = 0;
+        for (var second = 0; second < 10_000; second++)
+        {
+            var now = TimeSpan.FromSeconds(second);
+            _waiting.RemoveForgotten(now);
+            _waiting.Add(Session(state => state.Expire(DateTimeOffset.UnixEpoch, 1).State), now);
+            most = Math.Max(most, _waiting.Count);
+        }
+
+        Assert.InRange(most, 4, 6);
+    }
+
+    [Fact]
+    public void Of_those_that_were_ended_the_oldest_are_given_up_and_live_ones_never()
+    {
+        var live = Enumerable.Range(0, 300).Select(_ => Session(state => state)).ToList();
+        foreach (var session in live) _waiting.Add(session, TimeSpan.Zero);
+        var ended = Enumerable.Range(0, 1000).Select(_ => Session(state => state.Invalidate(DateTimeOffset.UnixEpoch, 1).State)).ToList();
+
+        var given = ended.Select((session, at) => _waiting.Add(session, TimeSpan.FromSeconds(at))).Sum();
+
+        Assert.Equal(live.Count + ended.Count, _waiting.Count + given);
+        Assert.InRange(_waiting.Count - live.Count, MostEnded / 2, MostEnded);
+        Assert.Contains(_waiting.All, session => session.Id == ended[^1].Id);
+        Assert.All(live, session => Assert.Contains(_waiting.All, one => one.Id == session.Id));
+    }
+
+    private SessionHandle Session(Func<SessionState, SessionState> then)
+    {
+        var handle = new SessionHandle(SessionId.New());
+        _digests.Add(handle.Id);
+        var state = SessionState.Empty.Write(new() { Created = DateTimeOffset.UnixEpoch }, DateTimeOffset.UnixEpoch, writer: 1).State;
+        handle.Publish(then(state), _digests, isHeard: false);
+        return handle;
+    }
+}
