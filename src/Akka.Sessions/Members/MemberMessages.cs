@@ -1,7 +1,11 @@
 namespace Akka.Sessions.Members;
 
 /// <summary>A message between session managers. Each type has a manifest in <c>MessageCodec</c> and golden bytes in the tests.</summary>
-internal interface ISessionMessage;
+internal interface ISessionMessage
+{
+    /// <summary>Names the type in metrics and statistics. Dashboards depend on it, so a renamed type keeps its former name here.</summary>
+    string Kind => GetType().Name;
+}
 
 /// <summary>A message that names its sender. Nobody else may send it.</summary>
 internal interface IMemberMessage : ISessionMessage

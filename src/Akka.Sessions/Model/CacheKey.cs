@@ -8,24 +8,24 @@ namespace Akka.Sessions.Model;
 /// Where an entry of the distributed cache is stored: as an attribute of one of 4,096 sessions that belong to the application and never
 /// end. The name is a hash, so a key may have any length and any characters. Every release must find the same place.
 /// </summary>
-internal readonly record struct CacheKey(int Shelf, string Name)
+internal readonly record struct CacheKey(int Partition, string Name)
 {
     /// <summary>With fewer, they take less memory. With more, there is less to send when two members find a difference.</summary>
-    public const int Shelves = 4096;
+    public const int Partitions = 4096;
 
     private const string Digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    private const string ShelfName = "distributed-cache-";
+    private const string PartitionName = "distributed-cache-";
     private const char MarkEnd = '.';
     private const int HashBytes = 16;
 
-    private static readonly SessionId[] Ids = [.. Enumerable.Range(0, Shelves).Select(MakeId)];
+    private static readonly SessionId[] Ids = [.. Enumerable.Range(0, Partitions).Select(MakeId)];
     private static readonly string Prefix = Ids[0].Value[..^2];
 
     /// <summary>The attribute with the time when the entry was last used. It follows the entry's own.</summary>
     public string MarkName => Name + MarkEnd;
 
     /// <summary>Returns the session with this number.</summary>
-    public static SessionId IdOf(int shelf) => Ids[shelf];
+    public static SessionId IdOf(int partition) => Ids[partition];
 
     public static CacheKey Of(string key)
     {
@@ -35,28 +35,28 @@ internal readonly record struct CacheKey(int Shelf, string Name)
     }
 
     /// <summary>
-    /// Returns of a shelf what others need to use this entry: its attributes, even if they were removed, whether the shelf was created, and
+    /// Returns of a partition what others need to use this entry: its attributes, even if they were removed, whether the partition was created, and
     /// how late its last write was.
     /// </summary>
-    public SessionState PartOf(SessionState shelf)
+    public SessionState PartOf(SessionState partition)
     {
         var cells = new List<(string Name, AttributeCell Cell)>(2);
         foreach (var name in (string[])[Name, MarkName])
         {
-            if (shelf.Attributes.StampOf(name) is not { IsSet: true } stamp) continue;
-            var isThere = shelf.Attributes.TryGetValue(name, out var value);
+            if (partition.Attributes.StampOf(name) is not { IsSet: true } stamp) continue;
+            var isThere = partition.Attributes.TryGetValue(name, out var value);
             cells.Add((name, isThere ? AttributeCell.Written(value.Span, stamp) : AttributeCell.Removed(stamp)));
         }
 
-        return SessionState.Of(AttributeSet.Of(cells), properties: new() { IdleTimeout = shelf.IdleTimeout }, seen: shelf.HighestStamp);
+        return SessionState.Of(AttributeSet.Of(cells), properties: new() { IdleTimeout = partition.IdleTimeout }, seen: partition.HighestStamp);
     }
 
     /// <summary>Whether an attribute is not an entry, but the time when one was last used.</summary>
     public static bool IsMark(string name) => name[^1] == MarkEnd;
 
     /// <summary>Whether a session has entries of the cache. The limits of the application's sessions don't apply to it.</summary>
-    public static bool IsShelf(SessionId id) => id.Value.StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool IsPartition(SessionId id) => id.Value.StartsWith(Prefix, StringComparison.Ordinal);
 
     // Its id ends with the two characters with which all names in it begin.
-    private static SessionId MakeId(int shelf) => SessionId.OfApplication($"{ShelfName}{Digits[shelf >> 6]}{Digits[shelf & 63]}");
+    private static SessionId MakeId(int partition) => SessionId.OfApplication($"{PartitionName}{Digits[partition >> 6]}{Digits[partition & 63]}");
 }

@@ -66,7 +66,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
     {
         var state = request.IsLeased ? UnconfirmedWrites.WithRoom(handle.State) : handle.State;
         var written = state.Write(request.Changes, now, surroundings.Writer);
-        if (!CacheKey.IsShelf(handle.Id)) surroundings.Settings.Limits.CheckWrite(handle.State.Attributes, written.State.Attributes);
+        if (!CacheKey.IsPartition(handle.Id)) surroundings.Settings.Limits.CheckWrite(handle.State.Attributes, written.State.Attributes);
         SessionLimits.CheckMemory(surroundings.Handles.Room.Everywhere is Room.None, handle.State.Attributes, written.State.Attributes);
         leased = request.IsLeased ? new(handle.Id, written.Delta.HighestStamp, handle.State, new(surroundings.Writer)) : null;
         if (leased is not null) surroundings.Handles.Unconfirmed.Add(leased);
@@ -125,7 +125,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
             // Somebody has asked for it, and is about to use it.
             if (request.IsWhole) (handle.IsPartial, handle.IsAwaited) = (false, true);
             TellOfNews(request, before);
-            if (surroundings.Handles.EntryWritten is { } tell && CacheKey.IsShelf(handle.Id)) TellOfEntries(request, before.Attributes, tell);
+            if (surroundings.Handles.EntryWritten is { } tell && CacheKey.IsPartition(handle.Id)) TellOfEntries(request, before.Attributes, tell);
             if (!ReferenceEquals(before, handle.State)) NoteTombstone(request);
             if (!ReferenceEquals(before, handle.State) && surroundings.Handles.Changes is { } changes
                 && (!changes.AreWritten || !request.IsHeldElsewhere || !before.IsEmpty))
@@ -205,7 +205,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
         if (request.Source.Number > 0) Tell(before, handle.State, isHere: false, isMove: request.IsMove || request.Piece.Hops > 0);
     }
 
-    // While this member gets the shelf, nobody has read from it here.
+    // While this member gets the partition, nobody has read from it here.
     private void TellOfEntries(MergeRequest request, AttributeSet before, Action<string> tell)
     {
         if (request.Source.Number == 0 && !surroundings.Handles.Buckets.HasAllOf(Buckets.Of(handle.Id))) return;

@@ -28,8 +28,8 @@ internal sealed class Lies(Random random, MemberId self, IReadOnlyList<MemberId>
         nameof(LookupRequest) => new LookupRequest(AnyId()),
         nameof(DrainOrder) => new DrainOrder(Anyone(), Either(true, false)),
         nameof(LookupReply) => new LookupReply(AnyId(), Anyone(), true, Whole()),
-        nameof(ShelfQuestion) => new ShelfQuestion(random.NextInt64(), new(random.Next(CacheKey.Shelves), Either("", "key"))),
-        nameof(ShelfAnswer) => new ShelfAnswer(random.Next(9), Either(true, false), Whole()),
+        nameof(PartitionRequest) => new PartitionRequest(random.NextInt64(), new(random.Next(CacheKey.Partitions), Either("", "key"))),
+        nameof(PartitionReply) => new PartitionReply(random.Next(9), Either(true, false), Whole()),
         nameof(ListRequest) => new ListRequest(AnyNumber(), AnyBuckets(), new() { Count = random.Next(1002), Hash = Either(null, "0") }),
         nameof(ListReply) => new ListReply(Anyone(), AnyNumber(), AnyBuckets(), random.Next(), []),
         nameof(ClusterCard) => new ClusterCard(Anyone(), "default")

@@ -106,7 +106,7 @@ internal sealed class BackupWriter
     private void Add(SessionHandle session, TimeSpan now)
     {
         // Entries of the distributed cache are not written to another cache.
-        if (CacheKey.IsShelf(session.Id)) return;
+        if (CacheKey.IsPartition(session.Id)) return;
         var given = _waiting.Add(session, now);
         if (given > 0 && !_hasGivenUp) _node.Log.CachedEndsGivenUp(given, _node.Settings.MaxTombstones);
         _hasGivenUp |= given > 0;

@@ -65,7 +65,7 @@ internal sealed class Lookups : GroupPart
     public bool OnPassing(SessionId id)
     {
         OnArrived(id);
-        return _searches.MayFind(id) && !CacheKey.IsShelf(id);
+        return _searches.MayFind(id) && !CacheKey.IsPartition(id);
     }
 
     public void OnView(View before)

@@ -24,7 +24,7 @@ internal sealed class SessionGroup
     private readonly SessionWaits _waits;
     private readonly Forgetting _forgetting;
     private readonly LeaseDesk _leases;
-    private readonly ShelfDesk _shelves;
+    private readonly PartitionAccess _partitions;
 
     /// <param name="group">What it works with.</param>
     /// <param name="sessions">What its sessions work with.</param>
@@ -52,7 +52,7 @@ internal sealed class SessionGroup
         _forgetting = new(group, _held, Streams);
         _waits = new(group.Port, _held, _lookups, _expiry, _forgetting);
         _leases = new(group, Streams, _completeness);
-        _shelves = new(group, _held, _publisher);
+        _partitions = new(group, _held, _publisher);
     }
 
     /// <summary>How far each member has received the batches of every other.</summary>
@@ -149,7 +149,7 @@ internal sealed class SessionGroup
                 break;
 
             // The distributed cache.
-            case ShelfWanted or ShelfQuestion or ShelfAnswer or ShelfWritten: _shelves.Receive(message, from); break;
+            case PartitionWanted or PartitionRequest or PartitionReply or PartitionWritten: _partitions.Receive(message, from); break;
 
             // Time.
             case Signal.TellAccesses: _publisher.Offer(_held.TakeAccesses()); break;
@@ -173,7 +173,7 @@ internal sealed class SessionGroup
         _lookups.OnView(before);
         _expiry.OnView();
         _leases.OnView();
-        _shelves.OnView();
+        _partitions.OnView();
     }
 
     /// <summary>Called when other members hold the sessions than before.</summary>

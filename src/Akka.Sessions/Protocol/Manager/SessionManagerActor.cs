@@ -152,7 +152,7 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
     {
         var (view, counters) = (_surroundings.Board.Standing.View, _surroundings.Board.Counters);
         if (from is { } other && other != view.Self && view.Contains(other))
-            counters.Traffic.Received(other, message.GetType().Name, Fragments.PayloadBytes(message));
+            counters.Traffic.Received(other, message.Kind, Fragments.PayloadBytes(message));
     }
 
     private void OnClusterChanged(object change)

@@ -61,10 +61,10 @@ internal sealed class BatchReceiver(
     // A holder that is just answering may not have this piece yet. So whoever waits for its answer needs the piece as well.
     private bool Takes(SessionId id) => held.Takes(id) || isSought(id);
 
-    // Nothing of a shelf that only others hold stays here. But this node may have copies of its entries.
+    // Nothing of a partition that only others hold stays here. But this node may have copies of its entries.
     private bool IsOnlyToTell(SessionPiece piece, Action<string> tell)
     {
-        if (!CacheKey.IsShelf(piece.Id) || Takes(piece.Id)) return false;
+        if (!CacheKey.IsPartition(piece.Id) || Takes(piece.Id)) return false;
         for (var at = 0; at < piece.State.Attributes.Count; at++) tell(piece.State.Attributes.NameAt(at));
         return true;
     }
@@ -80,7 +80,7 @@ internal sealed class BatchReceiver(
         {
             if (Placement.IsEverywhere) return PieceCodec.Read(batch.Payload, batch.Stream.Origin);
             if (Sessions.EntryWritten is not { } tell) return PieceCodec.Read(batch.Payload, batch.Stream.Origin, Takes);
-            var pieces = PieceCodec.Read(batch.Payload, batch.Stream.Origin, id => Takes(id) || CacheKey.IsShelf(id));
+            var pieces = PieceCodec.Read(batch.Payload, batch.Stream.Origin, id => Takes(id) || CacheKey.IsPartition(id));
             return [.. pieces.Where(piece => !IsOnlyToTell(piece, tell))];
         }
         catch (WireFormatException e)

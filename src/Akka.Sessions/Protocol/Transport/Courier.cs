@@ -15,13 +15,13 @@ internal sealed class Courier(Fragments fragments, string topic, IActorRef media
 {
     public void Publish(ISessionMessage message, IActorRef sender)
     {
-        traffic.Published(message.GetType().Name, Fragments.PayloadBytes(message));
+        traffic.Published(message.Kind, Fragments.PayloadBytes(message));
         foreach (var part in fragments.Of(message)) mediator.Tell(new Publish(topic, part), sender);
     }
 
     public void Send(MemberId member, ISessionMessage message, IActorRef sender)
     {
-        traffic.Sent(member, message.GetType().Name, Fragments.PayloadBytes(message));
+        traffic.Sent(member, message.Kind, Fragments.PayloadBytes(message));
         var receiver = managers.Of(member);
         foreach (var part in fragments.Of(message)) receiver.Tell(part, sender);
     }

@@ -36,7 +36,7 @@ internal sealed class Fragments(MemberId self, long firstMessageId)
     {
         ReplicationBatch batch => batch.Payload.Length,
         LookupReply reply => reply.Payload.Length,
-        ShelfAnswer answer => answer.Payload.Length,
+        PartitionReply answer => answer.Payload.Length,
         ListReply reply => ListFormat.BytesOf(reply),
         Fragment part => part.Bytes.Length,
         DigestEntries entries => entries.Buckets.Sum(bucket => bucket.Entries.Count) * 2 * sizeof(ulong),

@@ -38,8 +38,8 @@ internal static class MessageCodec
         Of("ld", LeaseFormat.Write, LeaseFormat.ReadReleased),
         Of("le", LeaseFormat.Write, LeaseFormat.ReadQuestion),
         Of("lp", LeaseFormat.Write, LeaseFormat.ReadReport),
-        Of("sq", ShelfFormat.Write, ShelfFormat.ReadQuestion),
-        Of("sa", ShelfFormat.Write, ShelfFormat.ReadAnswer, canBeFragmented: true),
+        Of("sq", PartitionFormat.Write, PartitionFormat.ReadQuestion),
+        Of("sa", PartitionFormat.Write, PartitionFormat.ReadAnswer, canBeFragmented: true),
         Of("cc", ReunionFormat.Write, ReunionFormat.ReadCard),
     ];
 

@@ -113,7 +113,7 @@ internal sealed class HeldSessions
 
     // Another node may have created a session with the same name, or ended it, and nothing of that is kept here.
     private bool IsNew(SessionRequest request) => request.Changes.Created is not null
-        && (!request.Id.IsOfApplication || CacheKey.IsShelf(request.Id) || Sessions.Buckets.IsOurs(Buckets.Of(request.Id)));
+        && (!request.Id.IsOfApplication || CacheKey.IsPartition(request.Id) || Sessions.Buckets.IsOurs(Buckets.Of(request.Id)));
 
     private void Perform(SessionRequest request)
     {

@@ -168,9 +168,9 @@ public sealed class HostileBytesTests
     [Fact]
     public void A_question_for_an_entry_that_no_member_could_have_sent_is_refused()
     {
-        Refused<ShelfQuestion>(new Format.ShelfQuestion { Shelf = -1 }, "shelf is -1");
-        Refused<ShelfQuestion>(new Format.ShelfQuestion { Shelf = CacheKey.Shelves }, "shelf is 4096");
-        Refused<ShelfQuestion>(new Format.ShelfQuestion { Name = new('n', 1025) }, "1025 characters");
+        Refused<PartitionRequest>(new Format.PartitionRequest { Partition = -1 }, "partition is -1");
+        Refused<PartitionRequest>(new Format.PartitionRequest { Partition = CacheKey.Partitions }, "partition is 4096");
+        Refused<PartitionRequest>(new Format.PartitionRequest { Name = new('n', 1025) }, "1025 characters");
     }
 
     [Fact]
@@ -216,7 +216,7 @@ public sealed class HostileBytesTests
         {
             ReplicationBatch batch => batch.Payload,
             LookupReply reply => reply.Payload,
-            ShelfAnswer answer => answer.Payload,
+            PartitionReply answer => answer.Payload,
             DigestContent content => content.Payload,
             DigestAnswer answer => answer.Payload,
             _ => default,

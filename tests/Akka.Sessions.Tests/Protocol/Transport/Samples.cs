@@ -61,8 +61,8 @@ internal static class Samples
             Oldest = B, Members = 3, Sessions = 300, IsFixed = true, IsQuestion = true, Application = "Shop (Production)", IsContextChosen = true,
             IsBringing = true,
         },
-        new ShelfQuestion(-7, CacheKey.Of("tea")),
-        new ShelfAnswer(-7, true, PieceCodec.Write(Pieces["delta"], PieceCodec.NoAuthor)),
+        new PartitionRequest(-7, CacheKey.Of("tea")),
+        new PartitionReply(-7, true, PieceCodec.Write(Pieces["delta"], PieceCodec.NoAuthor)),
         new LeaseReport(
             A, 2, 4, [new(5, Id, true, TimeSpan.FromMilliseconds(700)), new(6, Other, false, TimeSpan.Zero)], true, [new(Stream, 300)]),
     ];

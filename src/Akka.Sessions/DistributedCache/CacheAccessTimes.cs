@@ -1,0 +1,61 @@
+using System.Buffers.Binary;
+using System.Collections.Concurrent;
+
+namespace Akka.Sessions.DistributedCache;
+
+/// <summary>
+/// When entries were last used. Each node knows of its own uses exactly; the others are told now and then, by a small attribute beside the
+/// entry, so that nobody sends the value again or undoes a new one.
+/// </summary>
+internal sealed class CacheAccessTimes(CachePartitions partitions)
+{
+    // Of the time that an entry may go unused.
+    private const int PartsToTell = 8;
+
+    // For entries that may go unused for as long as there is room.
+    private const long UsualTimeToTell = 5 * 60 * 1000;
+
+    private readonly ConcurrentDictionary<CacheKey, long> _here = new();
+
+    // Of entries that slide and that only others hold: also until when that counts, since nobody here sees them go.
+    private readonly ConcurrentDictionary<CacheKey, (long At, long Until)> _elsewhere = new();
+
+    /// <summary>How much later than another node this one may know of a use.</summary>
+    public static long Slack(CacheEntry entry) => entry.Sliding > 0 ? entry.Sliding / PartsToTell : UsualTimeToTell;
+
+    /// <summary>The last use that is known here; an entry was used when it was written.</summary>
+    public long LastOf(AttributeSet partition, CacheKey key, CacheEntry entry)
+    {
+        var here = partitions.IsHere(key.Partition) ? _here.GetValueOrDefault(key) : _elsewhere.GetValueOrDefault(key).At;
+        return Math.Max(ToldOf(partition, key, entry), here);
+    }
+
+    public void Note(AttributeSet partition, CacheKey key, CacheEntry entry, long now)
+    {
+        if (partitions.IsHere(key.Partition)) _here[key] = now;
+        else if (entry.Sliding > 0) _elsewhere[key] = (now, now + entry.Sliding);
+        if (now - ToldOf(partition, key, entry) < Slack(entry)) return;
+        var mark = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(mark, now);
+        _ = partitions.WriteAsync(key.Partition, new Dictionary<string, byte[]?>(StringComparer.Ordinal) { [key.MarkName] = mark }, CommitLevel.None);
+    }
+
+    /// <summary>Forgets the uses of entries that are gone.</summary>
+    public void Clean(long now)
+    {
+        foreach (var (key, use) in _elsewhere)
+        {
+            if (use.Until <= now) _elsewhere.TryRemove(key, out _);
+        }
+
+        foreach (var (key, _) in _here)
+        {
+            if (!partitions.At(key.Partition).TryGetValue(key.Name, out _)) _here.TryRemove(key, out _);
+        }
+    }
+
+    private static long ToldOf(AttributeSet partition, CacheKey key, CacheEntry entry) =>
+        partition.TryGetValue(key.MarkName, out var mark) && mark.Length == sizeof(long)
+            ? Math.Max(entry.Written, BinaryPrimitives.ReadInt64LittleEndian(mark.Span))
+            : entry.Written;
+}

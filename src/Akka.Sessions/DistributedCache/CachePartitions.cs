@@ -1,0 +1,146 @@
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Sessions.DistributedCache;
+
+/// <summary>
+/// The sessions that hold the entries of the cache. What is written to them merges and travels as the attributes of any session do. Usually
+/// every node holds all, so nobody is asked for one. With <c>akka.sessions.copies</c> only some do, and others ask them.
+/// </summary>
+internal sealed class CachePartitions(SessionManager manager, TimeProvider clock, ILogger log)
+{
+    // Of the time that a commit may take: a member that hangs gets the entry when it goes on, and nobody has to wait for that.
+    private const int PartsOfTimeout = 5;
+
+    // While nobody can tell what there is.
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    private readonly CacheReadTimeout _timeout = new(clock);
+
+    /// <summary>The node of the present life; <see langword="null"/> before the host has started.</summary>
+    public SessionNode? Node => manager.Current;
+
+    /// <summary>No member has entries that are not here.</summary>
+    public bool HasAll => Node?.Board.Standing is { IsReady: true, View: var view } && view.ReachableOthers.Length == view.Others.Length;
+
+    /// <summary>Every node has all partitions.</summary>
+    public bool AreEverywhere => Node is not { Board.Standing.Placement.IsEverywhere: false };
+
+    /// <summary>All entries of the partition are here.</summary>
+    public bool IsHere(int partition) => Node is { } node && PartitionAccess.IsWhole(partition, node.Board.Sessions.Buckets);
+
+    /// <summary>What is on a partition here and now.</summary>
+    public AttributeSet At(int partition) => StateOf(partition).Attributes;
+
+    /// <summary>Returns what there is of an entry on a partition that is not here. While nobody can know that, the call waits.</summary>
+    /// <exception cref="TimeoutException">Nobody could tell in time.</exception>
+    public async ValueTask<AttributeSet> FindElsewhereAsync(CacheKey key, CancellationToken cancellationToken)
+    {
+        var began = clock.GetTimestamp();
+        var found = await SearchAsync(key, () => _timeout.Left(Node, began).Left, cancellationToken).ConfigureAwait(false);
+        return found?.Attributes ?? throw new TimeoutException(_timeout.Left(Node, began).Reason);
+    }
+
+    /// <summary>Returns when this node has joined, and at the latest when that has taken too long.</summary>
+    public ValueTask WaitToJoinAsync(CancellationToken cancellationToken) =>
+        Node is { } node ? SessionFinder.WaitToJoinAsync(node, cancellationToken) : default;
+
+    /// <summary>
+    /// Returns when all members that can be reached have the change, or at once at <see cref="CommitLevel.None"/>. What cannot be written is
+    /// logged: it is a cache, and no request is to fail for it. Before the host has started, the change is left for its start, and the caller
+    /// does not wait.
+    /// </summary>
+    /// <param name="partition">Where.</param>
+    /// <param name="changes">Attributes by name; <see langword="null"/> removes one.</param>
+    /// <param name="level">Who must have it.</param>
+    /// <param name="cancellationToken">Gives up waiting; the change is on its way.</param>
+    /// <returns>False if nothing was written.</returns>
+    public Task<bool> WriteAsync(
+        int partition, IReadOnlyDictionary<string, byte[]?> changes, CommitLevel level, CancellationToken cancellationToken = default) =>
+        Node is null && IsLeftForStart(partition, changes) ? Task.FromResult(true) : WriteAsync(Node, partition, changes, level, cancellationToken);
+
+    // Many programs fill their cache first, and then start the host.
+    private bool IsLeftForStart(int partition, IReadOnlyDictionary<string, byte[]?> changes) =>
+        manager.TryDoAtStart(
+            node => _ = WriteAsync(node, partition, changes, CommitLevel.None, CancellationToken.None),
+            changes.Values.Sum(value => value?.LongLength ?? 0));
+
+    private async Task<bool> WriteAsync(
+        SessionNode? node, int partition, IReadOnlyDictionary<string, byte[]?> changes, CommitLevel level, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (node is null) throw new InvalidOperationException("The host has not started yet.");
+            node.ThrowIfStopped();
+            var (commit, began) = (new PendingCommit(level, reachableOnly: true), clock.GetTimestamp());
+            if (node.Board.Standing.Placement.IsEverywhere || IsHere(partition)) Commit(node, partition, changes, commit);
+            else await CommitElsewhereAsync(node, partition, changes, commit, began, cancellationToken).ConfigureAwait(false);
+            await commit.Task.WaitAsync(LeftOf(node, began), node.Clock, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            // It is on its way.
+            return true;
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            log.CacheNotWritten(e.Message);
+            return false;
+        }
+    }
+
+    // Returns null if nobody can tell in time.
+    private async Task<SessionState?> SearchAsync(CacheKey key, Func<TimeSpan> left, CancellationToken cancellationToken)
+    {
+        for (; ; await Task.Delay(Pause, clock, cancellationToken).ConfigureAwait(false))
+        {
+            if (IsHere(key.Partition)) return StateOf(key.Partition);
+            if (left() is var time && time <= TimeSpan.Zero) return null;
+            if (Node is not { } node) continue;
+            if (await new RemotePartitions(node).FindAsync(key, time, cancellationToken).ConfigureAwait(false) is { } found) return found;
+        }
+    }
+
+    private SessionState StateOf(int partition) =>
+        Node is { } node && node.Board.Sessions.TryGet(CacheKey.IdOf(partition), out var handle) ? handle.State : SessionState.Empty;
+
+    private static void Commit(SessionNode node, int partition, IReadOnlyDictionary<string, byte[]?> changes, PendingCommit commit)
+    {
+        var id = CacheKey.IdOf(partition);
+        var isThere = node.Board.Sessions.TryGet(id, out var handle) && handle.State.IdleTimeout is not null;
+        node.Ask(handle, new CommitRequest(id, ChangesOf(changes, isThere, node), commit));
+    }
+
+    private async Task CommitElsewhereAsync(
+        SessionNode node,
+        int partition,
+        IReadOnlyDictionary<string, byte[]?> changes,
+        PendingCommit commit,
+        long began,
+        CancellationToken cancellationToken)
+    {
+        // A node that has not joined yet has nobody to ask.
+        var there = node.Board.Standing.IsTransferred
+            ? await SearchAsync(new(partition, ""), () => LeftOf(node, began), cancellationToken).ConfigureAwait(false)
+            : null;
+        new RemotePartitions(node).Write(
+            partition, there ?? SessionState.Empty, ChangesOf(changes, there?.IdleTimeout is not null, node), commit);
+    }
+
+    private TimeSpan LeftOf(SessionNode node, long began)
+    {
+        var left = (node.Settings.CommitTimeout / PartsOfTimeout) - clock.GetElapsedTime(began);
+        return left > TimeSpan.Zero ? left : TimeSpan.Zero;
+    }
+
+    // It never ends: a session that has ended cannot live again, and a key can.
+    private static SessionChanges ChangesOf(IReadOnlyDictionary<string, byte[]?> changes, bool isThere, SessionNode node) => isThere
+        ? new() { Attributes = changes }
+        : new()
+        {
+            Attributes = changes,
+            Created = node.Clock.GetUtcNow(),
+            IdleTimeout = Timeout.InfiniteTimeSpan,
+            AbsoluteTimeout = Timeout.InfiniteTimeSpan,
+        };
+}

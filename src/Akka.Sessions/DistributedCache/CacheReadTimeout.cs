@@ -1,0 +1,32 @@
+namespace Akka.Sessions.DistributedCache;
+
+/// <summary>How long a read waits while nobody can know what the cache has.</summary>
+internal sealed class CacheReadTimeout(TimeProvider clock)
+{
+    // The host is about to start, or never does.
+    private static readonly TimeSpan ToStart = TimeSpan.FromSeconds(1);
+
+    private Wait? _first;
+
+    /// <summary>Returns how much longer to wait, and what to tell the caller if that is nothing.</summary>
+    /// <param name="node">The node of the present life, if there is one.</param>
+    /// <param name="began">When the read began, as a timestamp of the clock.</param>
+    public (TimeSpan Left, string Reason) Left(SessionNode? node, long began)
+    {
+        if (node is { Board.Standing.IsTransferred: true, Settings.Lookup.Limits.Timeout: var timeout })
+        {
+            return (timeout - clock.GetElapsedTime(began),
+                $"No node that holds this entry of the distributed cache has answered within {timeout} (akka.sessions.lookup.timeout).");
+        }
+
+        // Counted from the first read, so that many reads do not wait one after another.
+        if (_first is not { } first || first.Node != node) _first = first = new(node, began);
+        return node is null
+            ? (ToStart - clock.GetElapsedTime(first.Began), "The distributed cache starts with the host: it cannot be read before.")
+            : (SessionFinder.ToJoin - clock.GetElapsedTime(first.Began),
+                "This node has not joined its cluster yet, so it cannot know what the distributed cache has. The health check 'ready' says "
+                + "what is missing.");
+    }
+
+    private sealed record Wait(SessionNode? Node, long Began);
+}

@@ -1,0 +1,219 @@
+using System.Buffers;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Sessions.DistributedCache;
+
+/// <summary>
+/// A distributed cache in the memory of the nodes. Usually each has all entries, so a read asks nobody. A write never fails. A read does if
+/// nobody can tell what there is: those who take that for "there is nothing", such as <c>HybridCache</c>, may never ask again. The cache
+/// starts with the host: a node may hold entries that only others use, and has to look after them.
+/// </summary>
+internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService, IDisposable
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
+    private readonly CachePartitions _partitions;
+    private readonly CacheAccessTimes _uses;
+    private readonly CacheSweep _sweep;
+    private readonly HybridCacheInvalidator _copies;
+    private readonly TagReads _tags = new();
+    private readonly SessionManager _manager;
+    private readonly TimeProvider _clock;
+    private readonly ILogger _log;
+    private readonly ITimer _timer;
+    private readonly RepeatedLines _repeated;
+    private int _isTimerRunning;
+    private bool _isUsed;
+
+    public ReplicatedCache(SessionManager manager, TimeProvider clock, ILoggerFactory loggers, IServiceProvider? services = null)
+    {
+        _manager = manager;
+        _repeated = new(clock);
+        _log = _repeated.Counting(loggers.CreateLogger("Akka.Sessions"), Log.OfEveryCall);
+        _clock = clock;
+        _partitions = new(manager, clock, _log);
+        _uses = new(_partitions);
+        _copies = new(services, _partitions, clock, _log);
+        _sweep = new(_partitions, _uses, _copies.OnWritten);
+        if (_copies.AreThere) manager.EntryWritten = OnWritten;
+        _timer = clock.CreateTimer(_ => OnTimer(), state: null, Period, Period);
+    }
+
+    private long Now => _clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public byte[]? Get(string key) => Wait(UseAsync(key, CancellationToken.None))?.ToArray();
+
+    public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
+    {
+        token.ThrowIfCancellationRequested();
+        return (await UseAsync(key, token).ConfigureAwait(false))?.ToArray();
+    }
+
+    public bool TryGet(string key, IBufferWriter<byte> destination)
+    {
+        ArgumentNullException.ThrowIfNull(destination);
+        return Write(Wait(UseAsync(key, CancellationToken.None)), destination);
+    }
+
+    public async ValueTask<bool> TryGetAsync(string key, IBufferWriter<byte> destination, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(destination);
+        token.ThrowIfCancellationRequested();
+        return Write(await UseAsync(key, token).ConfigureAwait(false), destination);
+    }
+
+    public void Refresh(string key) => Blocking.Wait(RefreshAsync(key));
+
+    public async Task RefreshAsync(string key, CancellationToken token = default)
+    {
+        token.ThrowIfCancellationRequested();
+        try
+        {
+            await UseAsync(key, token).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            // Nobody gets a wrong answer, so this does not fail, as no write does.
+        }
+    }
+
+    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) =>
+        Blocking.Wait(SetAsync(key, value, options));
+
+    public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) =>
+        Blocking.Wait(StoreAsync(key, value, options, CancellationToken.None));
+
+    public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        return StoreAsync(key, new(value), options, token);
+    }
+
+    public ValueTask SetAsync(
+        string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
+        new(StoreAsync(key, value, options, token));
+
+    public void Remove(string key) => Blocking.Wait(RemoveAsync(key));
+
+    public async Task RemoveAsync(string key, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        token.ThrowIfCancellationRequested();
+        if (_copies.IsTelling) return;
+        var place = CacheKey.Of(key);
+        // Also where there is none: one that another node has set may still be on its way, and does not come back then.
+        await _partitions.WriteAsync(place.Partition, Change(place, null), CommitLevel.All, token).ConfigureAwait(false);
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose()
+    {
+        if (_copies.AreThere) _manager.EntryWritten = null;
+        _timer.Dispose();
+        _repeated.Dispose();
+    }
+
+    private static Dictionary<string, byte[]?> Change(CacheKey place, byte[]? entry) =>
+        new(StringComparer.Ordinal) { [place.Name] = entry };
+
+    private void OnWritten(string? name)
+    {
+        if (name is null) _copies.OnMissed();
+        else _copies.OnWritten(name);
+    }
+
+    // Returns nothing if there is no such entry.
+    private ValueTask<ReadOnlyMemory<byte>?> UseAsync(string key, CancellationToken token)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        _isUsed = true;
+        var place = CacheKey.Of(key);
+        _copies.Note(place, key);
+        var isTag = TagReads.IsTag(key);
+        if (_partitions.IsHere(place.Partition) && (isTag || _tags.Answered.IsCompleted)) return new(Use(_partitions.At(place.Partition), place));
+        return new(isTag
+            ? _tags.Answer(UseLaterAsync(place, CancellationToken.None))
+            : UseAfterTagsAsync(place, token));
+    }
+
+    private async Task<ReadOnlyMemory<byte>?> UseLaterAsync(CacheKey place, CancellationToken token) =>
+        Use(await _partitions.FindElsewhereAsync(place, token).ConfigureAwait(false), place);
+
+    // HybridCache may find tags in the entry. Only a node that has joined can answer at once whether they were removed.
+    private async Task<ReadOnlyMemory<byte>?> UseAfterTagsAsync(CacheKey place, CancellationToken token)
+    {
+        var value = await UseLaterAsync(place, token).ConfigureAwait(false);
+        if (_copies.AreThere) await _partitions.WaitToJoinAsync(token).ConfigureAwait(false);
+        await _tags.Answered.WaitAsync(token).ConfigureAwait(false);
+        return value;
+    }
+
+    private ReadOnlyMemory<byte>? Use(AttributeSet partition, CacheKey place)
+    {
+        if (!partition.TryGetValue(place.Name, out var bytes) || !CacheEntry.TryRead(bytes, out var entry)) return null;
+        var now = Now;
+        if (entry.IsOver(_uses.LastOf(partition, place, entry), now)) return null;
+        _uses.Note(partition, place, entry, now);
+        _copies.Note(place, entry);
+        return entry.Value;
+    }
+
+    private static bool Write(ReadOnlyMemory<byte>? value, IBufferWriter<byte> destination)
+    {
+        if (value is { } found) destination.Write(found.Span);
+        return value is not null;
+    }
+
+    // Only an entry that other nodes hold is not there at once.
+    private static T Wait<T>(ValueTask<T> call) => call.IsCompleted ? call.Result : Blocking.Wait(call.AsTask());
+
+    private async Task StoreAsync(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        ArgumentNullException.ThrowIfNull(options);
+        token.ThrowIfCancellationRequested();
+        if (_copies.IsTelling) return;
+        if (value.Length > CacheEntry.MostBytes)
+        {
+            _log.EntryTooBig(value.Length, CacheEntry.MostBytes);
+            // What was there before is out of date all the same.
+            await RemoveAsync(key, token).ConfigureAwait(false);
+            return;
+        }
+
+        _isUsed = true;
+        var place = CacheKey.Of(key);
+        var entry = CacheEntry.Write(value, options, _clock.GetUtcNow());
+        _copies.Note(place, key);
+        if (CacheEntry.TryRead(entry, out var written)) _copies.Note(place, written);
+        // No room, for example. What was there before is out of date then, too, and removing it needs none.
+        if (!await _partitions.WriteAsync(place.Partition, Change(place, entry), CommitLevel.All, token).ConfigureAwait(false))
+            await RemoveAsync(key, token).ConfigureAwait(false);
+        if (_partitions.IsHere(place.Partition) && _sweep.IsFullWith(value.Length)) _timer.Change(TimeSpan.Zero, Period);
+    }
+
+    private void OnTimer()
+    {
+        // Those that use the cache look after all entries, if they hold them all.
+        if (!_isUsed && _partitions.AreEverywhere) return;
+        if (Interlocked.Exchange(ref _isTimerRunning, 1) == 1) return;
+        try
+        {
+            _copies.Refresh();
+            _sweep.Sweep(Now);
+        }
+        catch (Exception e)
+        {
+            _log.SweepFailed(e);
+        }
+        finally
+        {
+            Volatile.Write(ref _isTimerRunning, 0);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+namespace Akka.Sessions.Partitions;
+
+/// <summary>
+/// Reads and writes entries of the distributed cache that only other members hold. Nothing of them stays here: a partition is one session with
+/// thousands of entries, far too big to be fetched for one.
+/// </summary>
+internal sealed class PartitionAccess(GroupSurroundings group, HeldSessions held, Publisher publisher) : GroupPart(group)
+{
+    private readonly Func<long> _nextRandom = group.Node.NextRandom;
+    private readonly Dictionary<long, PartitionWanted> _open = [];
+
+    // The oldest first: whoever waits for an answer gives up soon.
+    private readonly Queue<long> _byAge = [];
+    private long? _last;
+
+    /// <summary>The number of questions without an answer.</summary>
+    public int Count => _open.Count;
+
+    /// <summary>
+    /// Whether a member has all entries of a partition, and whoever changes one waits for it. Nobody waits for a member that leaves the partition
+    /// to others.
+    /// </summary>
+    public static bool IsWhole(int partition, HeldBuckets buckets)
+    {
+        var bucket = Buckets.Of(CacheKey.IdOf(partition));
+        return buckets.IsOurs(bucket) && buckets.IsWhole(bucket);
+    }
+
+    /// <summary>Whoever waits for a member that has left, or cannot be reached, learns that it does not answer.</summary>
+    public void OnView()
+    {
+        foreach (var wanted in _open.Values.Where(wanted => !CanAnswer(wanted.Member))) wanted.Answer.TrySetCanceled();
+    }
+
+    public void Receive(object message, MemberId? from)
+    {
+        switch (message)
+        {
+            case PartitionWanted wanted: Ask(wanted); break;
+            case PartitionReply answer: OnAnswer(answer, from); break;
+            case PartitionRequest question when from is { } asker: Answer(question, asker); break;
+            case PartitionWritten written: Publish(written); break;
+        }
+    }
+
+    private void Ask(PartitionWanted wanted)
+    {
+        if (!CanAnswer(wanted.Member))
+        {
+            wanted.Answer.TrySetCanceled();
+            return;
+        }
+
+        while (_byAge.TryPeek(out var oldest) && !IsOpen(oldest)) _open.Remove(_byAge.Dequeue());
+        var id = (_last ?? _nextRandom()) + 1;
+        _last = id;
+        _open.Add(id, wanted);
+        _byAge.Enqueue(id);
+        Send(wanted.Member, new PartitionRequest(id, wanted.Key));
+    }
+
+    private bool CanAnswer(MemberId member) => Holders.IsMet(member) && View.TryFind(member, out var found) && found.IsReachable;
+
+    private bool IsOpen(long id) => _open.TryGetValue(id, out var wanted) && wanted.Answer is { Task: { IsCompleted: false } };
+
+    private void OnAnswer(PartitionReply answer, MemberId? from)
+    {
+        if (!_open.TryGetValue(answer.Id, out var wanted) || wanted.Member != from) return;
+        var state = SessionState.Empty;
+        foreach (var piece in PieceCodec.Read(answer.Payload, PieceCodec.NoAuthor)) state = SessionState.Merge(state, piece.State);
+        _open.Remove(answer.Id);
+        wanted.Answer.TrySetResult(new(state, answer.IsWhole));
+    }
+
+    private void Answer(PartitionRequest question, MemberId asker)
+    {
+        var id = CacheKey.IdOf(question.Key.Partition);
+        var isThere = Sessions.TryGet(id, out var partition) && !partition.State.IsEmpty;
+        var payload = isThere ? PieceCodec.Write(new(id, question.Key.PartOf(partition!.State)), PieceCodec.NoAuthor) : default;
+        Send(asker, new PartitionReply(question.Id, IsWhole(question.Key.Partition, Sessions.Buckets), payload));
+    }
+
+    // This member may hold the partition by now. Then it has the change before the others are told of it.
+    private void Publish(PartitionWritten written)
+    {
+        var (piece, commit) = written;
+        if (held.Takes(piece.Id)) held.Merge(new MergeRequest(piece, default, new Countdown(1, () => publisher.Offer([piece], commit))));
+        else publisher.Offer([piece], commit);
+    }
+}

@@ -1,0 +1,204 @@
+using System.Buffers;
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace Akka.Sessions.InProcess.Tests.DistributedCache;
+
+/// <summary>What an application knows of other distributed caches holds for this one.</summary>
+public sealed class CacheBehaviourTests : IAsyncLifetime
+{
+    // Real time passes as well, and must not matter on a busy machine.
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    private OpenCache _open = null!;
+
+    private IBufferDistributedCache Cache => _open[0];
+
+    public async Task InitializeAsync() => _open = await OpenCache.StartAsync();
+
+    public async Task DisposeAsync() => await _open.DisposeAsync();
+
+    [Fact]
+    public async Task What_was_set_is_there_until_it_is_replaced_or_removed()
+    {
+        Assert.Null(Cache.Get("tea"));
+
+        Cache.Set("tea", [1, 0, 255]);
+        Assert.Equal([1, 0, 255], Cache.Get("tea"));
+        await Cache.SetAsync("tea", [2]);
+        Assert.Equal([2], await Cache.GetAsync("tea"));
+        Assert.Null(Cache.Get("Tea"));
+
+        Cache.Remove("tea");
+        Assert.Null(await Cache.GetAsync("tea"));
+        await Cache.SetAsync("tea", [3]);
+        Assert.Equal([3], Cache.Get("tea"));
+        await Cache.RemoveAsync("tea");
+        await Cache.RemoveAsync("tea");
+        Assert.Null(Cache.Get("tea"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("a key with spaces, /slashes/ and \u0001\n control characters")]
+    [InlineData("half a pair: \ud83c")]
+    [InlineData("akka.scope.reserved")]
+    [InlineData("🍵")]
+    public void A_key_may_be_any_text(string key)
+    {
+        Cache.SetString(key, "tea");
+        Cache.SetString(key + "x", "coffee");
+
+        Assert.Equal("tea", Cache.GetString(key));
+    }
+
+    [Fact]
+    public void A_key_may_be_long()
+    {
+        var key = new string('k', 10_000);
+
+        Cache.SetString(key, "tea");
+
+        Assert.Equal("tea", Cache.GetString(key));
+        Assert.Null(Cache.GetString(key[1..]));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(128)]
+    [InlineData(16 * 1024)]
+    [InlineData(1024 * 1024)]
+    public async Task Any_bytes_come_back_as_they_were_in_whatever_pieces_they_were_given(int size)
+    {
+        var value = new byte[size];
+        new Random(size).NextBytes(value);
+        var first = new Piece(value.AsMemory(..(size / 3)));
+        var last = first.Before(value.AsMemory((size / 3)..));
+
+        await Cache.SetAsync("pieces", new ReadOnlySequence<byte>(first, 0, last, last.Memory.Length), new());
+        Cache.Set("whole", new ReadOnlySequence<byte>(value), new());
+
+        var read = new ArrayBufferWriter<byte>();
+        Assert.True(await Cache.TryGetAsync("pieces", read));
+        Assert.True(value.AsSpan().SequenceEqual(read.WrittenSpan), "The pieces are the value.");
+        Assert.Equal(value, Cache.Get("whole"));
+        Assert.False(Cache.TryGet("nothing", read));
+        Assert.Equal(size, read.WrittenCount);
+    }
+
+    [Fact]
+    public void Who_alters_what_was_given_or_read_alters_nothing_in_the_cache()
+    {
+        byte[] value = [1];
+        Cache.Set("tea", value);
+        value[0] = 2;
+        Cache.Get("tea")![0] = 3;
+
+        Assert.Equal([1], Cache.Get("tea"));
+    }
+
+    [Fact]
+    public void An_entry_goes_at_its_time_however_it_was_said()
+    {
+        Cache.Set("relative", [1], new() { AbsoluteExpirationRelativeToNow = Hour * 5 });
+        Cache.Set("absolute", [1], new() { AbsoluteExpiration = _open.Clock.GetUtcNow() + (Hour * 5) });
+        Cache.Set("forever", [1], new() { AbsoluteExpirationRelativeToNow = TimeSpan.MaxValue });
+        Cache.Set("unsaid", [1], new());
+
+        _open.Clock.Pass(Hour * 4);
+        Assert.All(["relative", "absolute", "forever", "unsaid"], key => Assert.NotNull(Cache.Get(key)));
+        _open.Clock.Pass(Hour * 2);
+        Assert.All(["relative", "absolute"], key => Assert.Null(Cache.Get(key)));
+        _open.Clock.Pass(TimeSpan.FromDays(300));
+        Assert.All(["forever", "unsaid"], key => Assert.NotNull(Cache.Get(key)));
+    }
+
+    [Fact]
+    public async Task An_entry_that_slides_lives_for_as_long_as_it_is_used()
+    {
+        var sliding = new DistributedCacheEntryOptions { SlidingExpiration = Hour };
+        foreach (var key in (string[])["read", "refreshed", "left"]) await Cache.SetAsync(key, [1], sliding);
+
+        for (var step = 0; step < 10; step++)
+        {
+            _open.Clock.Pass(Hour * 0.9);
+            Assert.NotNull(await Cache.GetAsync("read"));
+            await Cache.RefreshAsync("refreshed");
+        }
+
+        Assert.Null(Cache.Get("left"));
+        Assert.NotNull(Cache.Get("refreshed"));
+        // Used a little later than the others are told of: that counts here.
+        _open.Clock.Pass(Hour * 0.05);
+        Cache.Refresh("read");
+        _open.Clock.Pass(Hour * 0.98);
+        Assert.NotNull(Cache.Get("read"));
+        _open.Clock.Pass(Hour);
+        Assert.Null(Cache.Get("read"));
+        Cache.Refresh("read");
+        Assert.Null(Cache.Get("read"));
+    }
+
+    [Fact]
+    public void An_entry_that_slides_ends_at_its_absolute_time_all_the_same()
+    {
+        Cache.Set("tea", [1], new() { SlidingExpiration = Hour, AbsoluteExpirationRelativeToNow = Hour * 3 });
+
+        for (var step = 0; step < 5; step++)
+        {
+            _open.Clock.Pass(Hour / 2);
+            Assert.NotNull(Cache.Get("tea"));
+        }
+
+        _open.Clock.Pass(Hour / 2);
+        Assert.Null(Cache.Get("tea"));
+    }
+
+    [Fact]
+    public async Task Arguments_that_cannot_be_are_refused()
+    {
+        var read = new ArrayBufferWriter<byte>();
+        Assert.Throws<ArgumentNullException>("key", () => Cache.Get(null!));
+        Assert.Throws<ArgumentNullException>("key", () => Cache.Set(null!, [], new()));
+        Assert.Throws<ArgumentNullException>("key", () => Cache.Remove(null!));
+        Assert.Throws<ArgumentNullException>("key", () => Cache.Refresh(null!));
+        Assert.Throws<ArgumentNullException>("key", () => Cache.TryGet(null!, read));
+        Assert.Throws<ArgumentNullException>("value", () => Cache.Set("tea", null!, new()));
+        Assert.Throws<ArgumentNullException>("options", () => Cache.Set("tea", [], null!));
+        Assert.Throws<ArgumentNullException>("destination", () => Cache.TryGet("tea", null!));
+        await Assert.ThrowsAsync<ArgumentNullException>("key", () => Cache.GetAsync(null!));
+        await Assert.ThrowsAsync<ArgumentNullException>("key", () => Cache.RefreshAsync(null!));
+        await Assert.ThrowsAsync<ArgumentNullException>("value", () => Cache.SetAsync("tea", null!, new()));
+
+        var over = new DistributedCacheEntryOptions { AbsoluteExpiration = _open.Clock.GetUtcNow() - Hour };
+        Assert.Throws<ArgumentOutOfRangeException>(nameof(over.AbsoluteExpiration), () => Cache.Set("tea", [1], over));
+        Assert.Null(Cache.Get("tea"));
+    }
+
+    [Fact]
+    public async Task Who_has_given_up_gets_nothing_and_changes_nothing()
+    {
+        var gone = new CancellationToken(canceled: true);
+        Cache.Set("tea", [1]);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Cache.GetAsync("tea", gone));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Cache.SetAsync("tea", [2], new(), gone));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Cache.RefreshAsync("tea", gone));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Cache.RemoveAsync("tea", gone));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            async () => await Cache.TryGetAsync("tea", new ArrayBufferWriter<byte>(), gone));
+
+        Assert.Equal([1], Cache.Get("tea"));
+    }
+
+    private sealed class Piece : ReadOnlySequenceSegment<byte>
+    {
+        public Piece(ReadOnlyMemory<byte> bytes, long index = 0) => (Memory, RunningIndex) = (bytes, index);
+
+        public Piece Before(ReadOnlyMemory<byte> bytes)
+        {
+            var next = new Piece(bytes, RunningIndex + Memory.Length);
+            Next = next;
+            return next;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+using Akka.Sessions.InProcess.Tests.Cluster;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Akka.Sessions.InProcess.Tests.DistributedCache;
+
+/// <summary>What the cache does where a caller blocks, memory is full, a node is cut off, or a clock is wrong.</summary>
+public sealed class CacheInTroubleTests
+{
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
+    [Fact]
+    public async Task A_call_that_blocks_its_caller_does_not_need_that_thread()
+    {
+        await using var open = await OpenCache.StartAsync(2);
+        var cache = open[0];
+        var caller = new Thread(() =>
+        {
+            SynchronizationContext.SetSynchronizationContext(new OneThread());
+            cache.Set("tea", [1]);
+            cache.Remove("tea");
+        });
+        caller.IsBackground = true;
+
+        caller.Start();
+
+        Assert.True(caller.Join(Minute), "Set and Remove return.");
+    }
+
+    [Fact]
+    public async Task A_value_that_has_no_room_does_not_leave_the_old_one_behind()
+    {
+        await using var open = await OpenCache.StartAsync(2);
+        for (var at = 0; at < 8; at++) await open[0].SetAsync($"{at}", new byte[1024 * 1024], new());
+        open.Clock.Pass(Minute);
+        await open[0].SetStringAsync("price", "9");
+        var room = open.Cluster[0].Sessions.Board.Sessions.Room;
+        room.Heap = new FullHeap();
+        await Eventually.HoldsAsync("no room, and half is gone", () => room.Everywhere is Room.None && open.BytesOn(0) <= 4 * 1024 * 1024);
+        Assert.Equal("9", open[0].GetString("price"));
+
+        await open[0].SetStringAsync("price", "10");
+
+        Assert.All([0, 1], node => Assert.Null(open[node].GetString("price")));
+    }
+
+    [Fact]
+    public async Task A_node_that_was_cut_off_removes_nothing_that_the_others_use()
+    {
+        var clock = new ShiftedTime();
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(2, clock: clock);
+        using var cache = new ReplicatedCache((SessionManager)cluster[0].Manager, clock, NullLoggerFactory.Instance);
+        await cache.SetStringAsync("tea", "green", new DistributedCacheEntryOptions { SlidingExpiration = Minute });
+        var cutOff = new CachePartitions((SessionManager)cluster[1].Manager, clock, NullLogger.Instance);
+        var sweep = new CacheSweep(cutOff, new(cutOff), _ => { });
+
+        await cluster.PartitionAsync([0], [1]);
+        for (var step = 0; step < 5; step++)
+        {
+            clock.Pass(Minute / 2);
+            Assert.Equal("green", cache.GetString("tea"));
+        }
+
+        for (var look = 0; look < 100; look++) sweep.Sweep(clock.GetUtcNow().ToUnixTimeMilliseconds());
+        await cluster.HealAsync();
+        using var other = new ReplicatedCache((SessionManager)cluster[1].Manager, clock, NullLoggerFactory.Instance);
+        await other.SetStringAsync("later", "than the removal");
+        await Eventually.HoldsAsync("all has arrived", () => cache.GetString("later") is not null);
+
+        Assert.Equal("green", cache.GetString("tea"));
+    }
+
+    [Fact]
+    public async Task What_is_removed_before_it_arrives_does_not_come_back()
+    {
+        await using var there = await OpenCache.StartAsync();
+        await using var here = await OpenCache.StartAsync();
+        await there[0].SetStringAsync("token", "old");
+        // Of two writes in one millisecond, the member decides.
+        var written = TimeProvider.System.GetUtcNow();
+        await Eventually.HoldsAsync("later", () => TimeProvider.System.GetUtcNow() - written > TimeSpan.FromMilliseconds(1));
+
+        await here[0].RemoveAsync("token");
+
+        Assert.True(PartitionOf(there, "token").TryGetValue(CacheKey.Of("token").Name, out _));
+        Assert.False(AttributeSet.Merge(PartitionOf(here, "token"), PartitionOf(there, "token")).TryGetValue(CacheKey.Of("token").Name, out _));
+    }
+
+    private static AttributeSet PartitionOf(OpenCache open, string key) =>
+        new CachePartitions((SessionManager)open.Cluster[0].Manager, open.Clock, NullLogger.Instance).At(CacheKey.Of(key).Partition);
+
+    private sealed class OneThread : SynchronizationContext
+    {
+        // The thread is blocked, and there is no other.
+        public override void Post(SendOrPostCallback d, object? state)
+        {
+        }
+    }
+
+    private sealed class FullHeap : IHeap
+    {
+        public int Collections { get; private set; }
+
+        public HeapUse Measure() => new(Used: 99, Needed: 99, Limit: 100);
+
+        public void Collect() => Collections++;
+    }
+}

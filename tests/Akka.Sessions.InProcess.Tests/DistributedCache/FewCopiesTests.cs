@@ -1,0 +1,183 @@
+using System.Buffers;
+using Akka.Sessions.InProcess.Tests.Cluster;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Akka.Sessions.InProcess.Tests.DistributedCache;
+
+/// <summary>With <c>akka.sessions.copies</c> an entry is on some nodes, and every node uses it as if it were there.</summary>
+[TakesLong]
+public sealed class FewCopiesTests
+{
+    private const int MiB = 1024 * 1024;
+    private const string Two = """
+        akka.sessions { copies = 2, passivate-after = 2 s }
+
+        """;
+
+    // Real time passes as well, and must not matter on a busy machine.
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    [Fact]
+    public async Task Every_node_reads_what_any_has_set_and_none_what_any_has_removed()
+    {
+        await using var open = await OpenCache.StartAsync(4, Two);
+
+        for (var turn = 0; turn < 100; turn++)
+        {
+            // On other nodes each time.
+            var key = $"tea {turn % 10}";
+            await open[turn % 4].SetStringAsync(key, $"{turn}");
+            Assert.All(Enumerable.Range(0, 4), node => Assert.Equal($"{turn}", open[node].GetString(key)));
+            await open[(turn + 1) % 4].SetStringAsync(key, $"{turn} again");
+            Assert.All(Enumerable.Range(0, 4), node => Assert.Equal($"{turn} again", open[node].GetString(key)));
+            await open[(turn + 2) % 4].RemoveAsync(key);
+            Assert.All(Enumerable.Range(0, 4), node => Assert.Null(open[node].GetString(key)));
+        }
+    }
+
+    [Fact]
+    public async Task An_entry_is_on_two_nodes_whichever_go_and_come_and_however_often_it_is_written()
+    {
+        await using var open = await OpenCache.StartAsync(4, Two);
+        var keys = Enumerable.Range(0, 100).Select(at => $"{at}").ToArray();
+        foreach (var key in keys) await open[0].SetStringAsync(key, "tea");
+
+        await open.Cluster.CrashAsync(3);
+        await AllAreThereAsync(2);
+        await open.Cluster.LeaveAsync(2);
+        await AllAreThereAsync(1);
+        open.Cluster.Start(2);
+        open.Cluster.Start(3);
+        await open.Cluster.AllReadyAsync();
+        await AllAreThereAsync(3);
+
+        async Task AllAreThereAsync(int node)
+        {
+            using var over = new CancellationTokenSource();
+            var writing = Task.Run(async () =>
+            {
+                for (var turn = 0; !over.IsCancellationRequested; turn++) await open[turn % 2].SetStringAsync(keys[turn % 5], "tea");
+            });
+            var wrong = "";
+            await Eventually.HoldsAsync(() => $"two copies of each, but {wrong}", () =>
+            {
+                var found = keys.Select(key => (Key: key, Value: open[node].GetString(key), Copies: OpenCache.CopiesOf(open.Cluster, key)));
+                wrong = string.Join(", ", found.Where(one => one is not { Value: "tea", Copies: 2 }));
+                return ValueTask.FromResult(wrong.Length == 0);
+            });
+            await over.CancelAsync();
+            await writing;
+        }
+    }
+
+    [Fact]
+    public async Task What_only_others_hold_lives_and_ends_as_if_it_were_here()
+    {
+        await using var open = await OpenCache.StartAsync(4, Two);
+        var (cache, keys) = (open[0], KeysElsewhere(open.Cluster[0]).Take(5).ToArray());
+        var big = new byte[CacheEntry.MostBytes];
+        new Random(1).NextBytes(big);
+        var read = new ArrayBufferWriter<byte>();
+
+        cache.Set(keys[0], big);
+        Assert.True(await cache.TryGetAsync(keys[0], read));
+        Assert.True(big.AsSpan().SequenceEqual(read.WrittenSpan), "The bytes are the value.");
+        Assert.False(cache.TryGet(keys[1], read));
+        cache.Set(keys[1], [1], new() { AbsoluteExpirationRelativeToNow = Hour * 5 });
+        cache.Set(keys[2], [1], new() { SlidingExpiration = Hour });
+        cache.Set(keys[3], [1], new() { SlidingExpiration = Hour });
+        for (var step = 0; step < 4; step++)
+        {
+            open.Clock.Pass(Hour * 0.9);
+            Assert.NotNull(cache.Get(keys[2]));
+            Assert.NotNull(cache.Get(keys[1]));
+        }
+
+        Assert.Null(cache.Get(keys[3]));
+        // Used a little later than the others are told of: that counts here.
+        open.Clock.Pass(Hour * 0.05);
+        await cache.RefreshAsync(keys[2]);
+        open.Clock.Pass(Hour * 0.98);
+        Assert.NotNull(await cache.GetAsync(keys[2]));
+        open.Clock.Pass(Hour);
+        Assert.All(keys[1..4], key => Assert.Null(cache.Get(key)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cache.GetAsync(keys[0], new(canceled: true)));
+    }
+
+    [Fact]
+    public async Task No_node_takes_more_memory_than_it_may_and_together_they_have_more()
+    {
+        await using var open = await OpenCache.StartAsync(4, Two + "akka.sessions.distributed-cache-size = 16 MiB");
+        for (var at = 0; at < 48; at++)
+        {
+            await open[at % 4].SetAsync($"{at}", new byte[MiB], new());
+            open.Clock.Pass(TimeSpan.FromSeconds(1));
+        }
+
+        await Eventually.HoldsAsync("all have room", () => Enumerable.Range(0, 4).All(node => open.BytesOn(node) < 16 * MiB));
+
+        Assert.InRange(Enumerable.Range(0, 48).Count(at => open[0].Get($"{at}") is not null), 17, 32);
+        Assert.NotNull(open[0].Get("47"));
+    }
+
+    [Fact]
+    public async Task Where_nobody_answers_a_read_fails_and_no_write_does()
+    {
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(4, Two + "akka.sessions.lookup.timeout = 1 s");
+        using var cache = On(cluster[0]);
+        var key = KeysElsewhere(cluster[0]).First();
+        await cache.SetStringAsync(key, "green");
+        Assert.Equal("green", cache.GetString(key));
+        await Eventually.HoldsAsync("it is only elsewhere", () => OpenCache.CopiesOf(cluster, key) == 2);
+
+        foreach (var node in (int[])[1, 2, 3]) cluster.Network.Hold(node);
+        Assert.Throws<TimeoutException>(() => cache.GetString(key));
+        await cache.SetStringAsync(key, "black");
+        await cache.RefreshAsync(key);
+        foreach (var node in (int[])[1, 2, 3]) cluster.Network.Release(node);
+
+        await Eventually.HoldsAsync("it was on its way", () => Read() == "black");
+
+        // The others may need a moment until they answer again.
+        string? Read()
+        {
+            try
+            {
+                return cache.GetString(key);
+            }
+            catch (TimeoutException)
+            {
+                return null;
+            }
+        }
+    }
+
+    [Fact]
+    public async Task What_a_node_gets_that_hung_replaces_nothing_newer()
+    {
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(4, Two);
+        ReplicatedCache[] caches = [.. cluster.Running.Select(On)];
+        var key = KeysElsewhere(cluster[0]).First(key => !Holds(cluster[1], key));
+
+        cluster.Network.Hold(2);
+        await caches[0].SetStringAsync(key, "old");
+        await caches[1].SetStringAsync(key, "new");
+        Assert.All([0, 1, 3], node => Assert.Equal("new", caches[node].GetString(key)));
+        cluster.Network.Release(2);
+
+        await caches[3].SetStringAsync("later", "than both");
+        await Eventually.HoldsAsync("all has arrived", () => caches[2].GetString("later") is not null);
+        Assert.All(caches, cache => Assert.Equal("new", cache.GetString(key)));
+        foreach (var cache in caches) cache.Dispose();
+    }
+
+    private static ReplicatedCache On(ClusterNode node) =>
+        new((SessionManager)node.Manager, TimeProvider.System, NullLoggerFactory.Instance);
+
+    private static IEnumerable<string> KeysElsewhere(ClusterNode node) =>
+        Enumerable.Range(0, 1000).Select(at => $"key {at}").Where(key => !Holds(node, key));
+
+    private static bool Holds(ClusterNode node, string key) =>
+        node.Sessions.Board.Standing.Placement.Holds(node.Id, CacheKey.IdOf(CacheKey.Of(key).Partition));
+}

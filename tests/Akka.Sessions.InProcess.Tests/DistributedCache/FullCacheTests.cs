@@ -1,0 +1,107 @@
+using Akka.Sessions.InProcess.Tests.Cluster;
+
+namespace Akka.Sessions.InProcess.Tests.DistributedCache;
+
+/// <summary>The cache takes no more memory than it may, gives way to sessions, and makes no request fail.</summary>
+public sealed class FullCacheTests
+{
+    private const int MiB = 1024 * 1024;
+    private const string Small = "akka.sessions.distributed-cache-size = 16 MiB";
+
+    [Fact]
+    public async Task Beyond_its_size_those_go_that_nobody_on_any_node_has_used_for_long()
+    {
+        await using var open = await OpenCache.StartAsync(2, Small);
+        await SetAsync(open, "old", 14);
+        // After that a use is told to the others.
+        open.Clock.Pass(TimeSpan.FromMinutes(6));
+        Assert.NotNull(open[1].Get("old 3"));
+        await SetAsync(open, "young", 8);
+
+        await Eventually.HoldsAsync("both nodes have room", () => open.BytesOn(0) < 16 * MiB && open.BytesOn(1) < 16 * MiB);
+
+        Assert.NotNull(open[0].Get("old 3"));
+        Assert.All(Enumerable.Range(0, 8), at => Assert.NotNull(open[1].Get($"young {at}")));
+        Assert.Contains(Enumerable.Range(0, 14), at => open[0].Get($"old {at}") is null);
+        Assert.Contains(Enumerable.Range(0, 14), at => at != 3 && open[0].Get($"old {at}") is not null);
+    }
+
+    [Fact]
+    public async Task Entries_that_are_over_take_no_memory()
+    {
+        await using var open = await OpenCache.StartAsync();
+        await open[0].SetAsync("long", new byte[10], new());
+        var left = open.BytesOn(0);
+        await open[0].SetAsync("short", new byte[MiB], new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(1) });
+        await open[0].SetAsync("unused", new byte[MiB], new() { SlidingExpiration = TimeSpan.FromMinutes(1) });
+
+        open.Clock.Pass(TimeSpan.FromMinutes(2));
+
+        await Eventually.HoldsAsync("they are removed", () => open.BytesOn(0) == left);
+        Assert.NotNull(open[0].Get("long"));
+    }
+
+    [Fact]
+    public async Task It_gives_way_before_new_sessions_are_refused()
+    {
+        await using var open = await OpenCache.StartAsync();
+        await SetAsync(open, "entry", 8);
+        var heap = new Heap { Needed = 75 };
+
+        open.Cluster[0].Sessions.Board.Sessions.Room.Heap = heap;
+
+        await Eventually.HoldsAsync("half is gone", () => open.BytesOn(0) <= 4 * MiB);
+        Assert.True(open.Cluster[0].Manager.HasRoom);
+        await open.Cluster[0].CreateAsync("user", "ann");
+        Assert.NotNull(open[0].Get("entry 7"));
+    }
+
+    [Fact]
+    public async Task What_is_too_big_is_not_there_and_neither_is_what_was_there_before()
+    {
+        await using var open = await OpenCache.StartAsync(2);
+        await open[0].SetAsync("big", new byte[CacheEntry.MostBytes], new());
+        Assert.Equal(CacheEntry.MostBytes, open[1].Get("big")?.Length);
+
+        await open[0].SetAsync("big", new byte[CacheEntry.MostBytes + 1], new());
+
+        Assert.All([0, 1], node => Assert.Null(open[node].Get("big")));
+        Assert.True(open.Cluster[0].Log.Says("does not keep an entry of"));
+    }
+
+    [Fact]
+    public async Task No_limit_of_the_applications_sessions_is_meant_for_it()
+    {
+        await using var open = await OpenCache.StartAsync(hocon: """
+            akka.sessions {
+              max-attribute-size = 1 KiB, max-session-size = 1 KiB, max-attributes = 1, max-attribute-name-length = 5
+              attribute-name-filter = "cart", max-active-sessions = 1, idle-timeout = 1 m, absolute-timeout = 1 m
+            }
+            """);
+
+        // More than there are partitions.
+        for (var at = 0; at < 5000; at++) await open[0].SetAsync($"{at}", new byte[10], new());
+        await open[0].SetAsync("big", new byte[MiB], new());
+        open.Clock.Pass(TimeSpan.FromHours(1));
+        await open.Cluster[0].CreateAsync("cart", "tea");
+
+        Assert.Equal(MiB, open[0].Get("big")?.Length);
+        Assert.All(Enumerable.Range(0, 5000), at => Assert.NotNull(open[0].Get($"{at}")));
+    }
+
+    private static async Task SetAsync(OpenCache open, string name, int count)
+    {
+        for (var at = 0; at < count; at++) await open[0].SetAsync($"{name} {at}", new byte[MiB], new());
+    }
+
+    private sealed class Heap : IHeap
+    {
+        public long Needed { get; init; }
+
+        public int Collections { get; private set; }
+
+        public HeapUse Measure() => new(Needed, Needed, Limit: 100);
+
+        public void Collect() => Collections++;
+    }
+}

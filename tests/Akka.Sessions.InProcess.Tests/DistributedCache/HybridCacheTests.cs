@@ -1,0 +1,209 @@
+using Akka.Sessions.InProcess.Tests.Cluster;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Akka.Sessions.InProcess.Tests.DistributedCache;
+
+/// <summary>Microsoft's <c>HybridCache</c> on several nodes, with ours behind it.</summary>
+public sealed class HybridCacheTests
+{
+    private static readonly Func<HybridCache, Task>[] Removals =
+    [
+        cache => cache.RemoveAsync("tea").AsTask(),
+        cache => cache.RemoveByTagAsync("prices").AsTask(),
+        cache => cache.RemoveByTagAsync("*").AsTask(),
+    ];
+
+    [Fact]
+    public async Task What_one_node_computes_the_other_reads()
+    {
+        await using var cluster = await SessionCluster.StartAsync(2);
+        await using var prices = new Prices(cluster);
+        var computed = 0;
+
+        Assert.Equal("1", await prices[0].GetOrCreateAsync("tea", _ => ValueTask.FromResult($"{++computed}")));
+        // HybridCache answers before it has stored.
+        await Eventually.HoldsAsync("stored", async () => await prices.ReadAsync(1) is not null);
+        Assert.Equal("1", await prices[1].GetOrCreateAsync("tea", _ => ValueTask.FromResult($"{++computed}")));
+    }
+
+    [Fact]
+    public async Task When_one_node_has_replaced_or_removed_a_value_no_other_uses_its_copy()
+    {
+        await using var cluster = await SessionCluster.StartAsync(2);
+        await using var prices = new Prices(cluster);
+
+        for (var turn = 0; turn < 50; turn++)
+        {
+            foreach (var remove in Removals)
+            {
+                foreach (var price in (string[])[$"{turn}", $"{turn} again"])
+                {
+                    await prices.SetAsync(turn % 2, price);
+                    Assert.All(await prices.ReadAsync(), read => Assert.Equal(price, read));
+                }
+
+                await remove(prices[(turn + 1) % 2]);
+                Assert.All(await prices.ReadAsync(), Assert.Null);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task With_few_copies_all_nodes_hear_of_it_soon()
+    {
+        await using var cluster = await SessionCluster.StartAsync(4, "akka.sessions.copies = 2");
+        await using var prices = new Prices(cluster);
+
+        for (var turn = 0; turn < 4; turn++)
+        {
+            foreach (var remove in Removals)
+            {
+                await prices.SetAsync(turn, $"{turn}");
+                await prices.AreAsync($"{turn}");
+                await prices.SetAsync(turn, $"{turn} again");
+                await prices.AreAsync($"{turn} again");
+                await remove(prices[3 - turn]);
+                await prices.AreAsync(null);
+            }
+        }
+    }
+
+    // Otherwise every restart would cost the application all that its nodes have computed.
+    [Theory]
+    [InlineData("")]
+    [InlineData("akka.sessions.copies = 2")]
+    public async Task A_node_that_joins_or_lacks_batches_reads_what_the_others_have_stored(string hocon)
+    {
+        await using var cluster = await SessionCluster.StartSomeAsync(3, 4, hocon);
+        string[] keys = [.. Enumerable.Range(0, 20).Select(at => $"tea {at}")];
+        await using var others = On(cluster[0]);
+        var there = others.GetRequiredService<HybridCache>();
+        await there.RemoveByTagAsync("*");
+        await there.RemoveByTagAsync("prices");
+        foreach (var key in keys) await there.SetAsync(key, "9", tags: ["prices"]);
+
+        await using var services = On(cluster.Start(3));
+        var here = services.GetRequiredService<HybridCache>();
+        await cluster.AllReadyAsync();
+        await AllAreReadAsync();
+        ((SessionManager)cluster[3].Manager).EntryWritten!(null);
+        await AllAreReadAsync();
+
+        async Task AllAreReadAsync()
+        {
+            foreach (var key in keys) Assert.Equal("9", await here.GetOrCreateAsync(key, _ => new ValueTask<string>("computed"), tags: ["prices"]));
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_node_that_was_cut_off_hears_of_it_when_it_is_back(bool isDowned)
+    {
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(3, isDowned ? SessionCluster.KeepMajority : "", returns: isDowned);
+        await using var prices = new Prices(cluster);
+        await prices.SetAsync(0, "9");
+        await prices.AreAsync("9");
+        var former = cluster[0].Id;
+
+        await cluster.PartitionAsync([0], [1, 2]);
+        await prices[1].RemoveByTagAsync("prices");
+        Assert.Equal("9", await prices.ReadAsync(0));
+        if (isDowned) await Eventually.HoldsAsync("another life", () => cluster[0].Id != former);
+        await cluster.HealAsync();
+
+        await prices.AreAsync(null);
+    }
+
+    [Fact]
+    public async Task What_has_gone_for_want_of_room_is_not_used_any_more()
+    {
+        await using var cluster = await SessionCluster.StartAsync(1, "akka.sessions.distributed-cache-size = 16 MiB");
+        await using var services = On(cluster[0]);
+        var cache = services.GetRequiredService<HybridCache>();
+        var onlyRead = new HybridCacheEntryOptions { Flags = HybridCacheEntryFlags.DisableUnderlyingData };
+
+        await cache.SetAsync("old", "tea");
+        for (var at = 0; at < 20; at++) await cache.SetAsync($"{at}", new byte[900_000]);
+        // Reading it would be a use.
+        await Eventually.HoldsAsync("it has gone", () => OpenCache.CopiesOf(cluster, "old") == 0);
+
+        await Eventually.HoldsAsync(
+            "here, too", async () => await cache.GetOrCreateAsync("old", _ => new ValueTask<string?>((string?)null), onlyRead) is null);
+    }
+
+    [Fact]
+    public void The_key_of_an_entry_that_has_gone_is_not_kept_for_as_long_as_that_could_have_lived()
+    {
+        var all = new ServiceCollection();
+        all.AddHybridCache();
+        using var services = all.BuildServiceProvider();
+        var clock = new ShiftedTime();
+        var copies = new HybridCacheInvalidator(services, new(new SessionManager(), clock, NullLogger.Instance), clock, NullLogger.Instance);
+        var month = new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromDays(30) };
+        var place = CacheKey.Of("tea");
+        copies.Note(place, "tea");
+        Assert.True(CacheEntry.TryRead(CacheEntry.Write(new([1]), month, clock.GetUtcNow()), out var entry));
+        copies.Note(place, entry);
+        LookLater();
+        Assert.Equal(1, copies.Count);
+
+        copies.OnWritten(place.Name);
+        LookLater();
+
+        Assert.Equal(0, copies.Count);
+
+        void LookLater()
+        {
+            clock.Pass(TimeSpan.FromMinutes(10));
+            copies.Refresh();
+        }
+    }
+
+    /// <summary>An application with a <c>HybridCache</c> on that node.</summary>
+    internal static ServiceProvider On(ClusterNode node)
+    {
+        var services = new ServiceCollection().AddSingleton((SessionManager)node.Manager).AddLogging(logging => logging.AddProvider(node.Log));
+        services.AddSingleton<ReplicatedCache>();
+        services.AddSingleton<IDistributedCache>(provider => provider.GetRequiredService<ReplicatedCache>());
+        services.AddHybridCache();
+        return services.BuildServiceProvider();
+    }
+
+    /// <summary>The price of tea, as the application on each node sees it.</summary>
+    private sealed class Prices(SessionCluster cluster) : IAsyncDisposable
+    {
+        private static readonly HybridCacheEntryOptions OnlyRead = new() { Flags = HybridCacheEntryFlags.DisableUnderlyingData };
+
+        private readonly ServiceProvider[] _services = [.. cluster.Running.Select(On)];
+
+        public HybridCache this[int node] => _services[node].GetRequiredService<HybridCache>();
+
+        /// <summary>Returns when it is stored.</summary>
+        public async Task SetAsync(int node, string price) => await this[node].SetAsync("tea", price, tags: ["prices"]);
+
+        /// <summary>Returns nothing if there is none. The node keeps what it has read in its own memory.</summary>
+        public async Task<string?> ReadAsync(int node) =>
+            await this[node].GetOrCreateAsync("tea", _ => ValueTask.FromResult<string?>(null), OnlyRead, ["prices"]);
+
+        public Task<string?[]> ReadAsync() => Task.WhenAll(Enumerable.Range(0, _services.Length).Select(ReadAsync));
+
+        /// <summary>Returns when all nodes read this.</summary>
+        public Task AreAsync(string? price)
+        {
+            string?[] seen = [];
+            return Eventually.HoldsAsync(
+                () => $"{price ?? "nothing"} everywhere, but {string.Join(", ", seen)}",
+                async () => Array.TrueForAll(seen = await ReadAsync(), one => one == price));
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            foreach (var services in _services) await services.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Akka.Sessions.InProcess.Tests.Cluster;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Sessions.InProcess.Tests.DistributedCache;
+
+/// <summary>A cluster whose nodes share a distributed cache, each with its own face of it.</summary>
+internal sealed class OpenCache : IAsyncDisposable
+{
+    private readonly Dictionary<ClusterNode, ReplicatedCache> _faces = [];
+
+    private OpenCache(SessionCluster cluster, ShiftedTime clock) => (Cluster, Clock) = (cluster, clock);
+
+    public SessionCluster Cluster { get; }
+
+    public ShiftedTime Clock { get; }
+
+    /// <summary>The cache as the application on that node sees it.</summary>
+    public IBufferDistributedCache this[int node] => On(Cluster[node]);
+
+    public static async Task<OpenCache> StartAsync(int nodes = 1, string hocon = "", ISessionCache? beside = null)
+    {
+        var clock = new ShiftedTime();
+        return new(await SessionCluster.StartAsync(nodes, hocon, clock, beside), clock);
+    }
+
+    /// <summary>Bytes of the entries that a node has.</summary>
+    public long BytesOn(int node) => Enumerable.Range(0, CacheKey.Partitions).Sum(partition =>
+        Cluster[node].Sessions.Board.Sessions.TryGet(CacheKey.IdOf(partition), out var held) ? (long)held.State.Attributes.Bytes : 0);
+
+    /// <summary>How many nodes have an entry in their own memory.</summary>
+    public static int CopiesOf(SessionCluster cluster, string key) => cluster.Running.Count(node => Has(node, CacheKey.Of(key)));
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var face in _faces.Values) face.Dispose();
+        await Cluster.DisposeAsync();
+    }
+
+    private static bool Has(ClusterNode node, CacheKey key) =>
+        node.Sessions.Board.Sessions.TryGet(CacheKey.IdOf(key.Partition), out var held) && held.State.Attributes.TryGetValue(key.Name, out _);
+
+    private ReplicatedCache On(ClusterNode node)
+    {
+        if (_faces.TryGetValue(node, out var face)) return face;
+        var loggers = LoggerFactory.Create(logging => logging.AddProvider(node.Log));
+        return _faces[node] = new((SessionManager)node.Manager, Clock, loggers);
+    }
+}

@@ -1,0 +1,65 @@
+namespace Akka.Sessions.Tests.DistributedCache;
+
+/// <summary>How much the entries of the cache may take as the memory fills.</summary>
+public sealed class CacheSizeLimitTests
+{
+    private const int Percent = 80;
+    private const long Most = 1000;
+
+    private readonly Heap _heap = new();
+    private readonly MemoryRoom _memory = new();
+    private readonly CacheSizeLimit _room = new();
+    private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
+
+    public CacheSizeLimitTests() => _memory.Heap = _heap;
+
+    [Fact]
+    public void The_cache_gives_way_before_sessions_are_refused_and_gets_its_room_back()
+    {
+        Assert.Equal(Most, Of(bytes: 800, used: 70, needed: 70));
+        Assert.Equal(400, Of(bytes: 800, used: 71, needed: 71));
+        Assert.Equal(Room.ForAll, _memory.Everywhere);
+        Assert.Equal(Most, Of(bytes: 400, used: 60, needed: 60));
+    }
+
+    [Fact]
+    public void Only_a_full_collection_shows_whether_it_has_to_give_way_again()
+    {
+        Assert.Equal(400, Of(bytes: 800, used: 75, needed: 75));
+        Assert.Equal(400, Of(bytes: 400, used: 76, needed: 75));
+        Assert.Equal(400, Of(bytes: 390, used: 77, needed: 75));
+        Assert.Equal(195, Of(bytes: 390, used: 77, needed: 74));
+    }
+
+    [Fact]
+    public void It_gives_way_for_another_node_and_never_where_nothing_is_refused()
+    {
+        _memory.NoteElsewhere(Room.ForPresent);
+        Assert.Equal(400, Of(bytes: 800, used: 10, needed: 10));
+
+        _memory.NoteElsewhere(Room.ForAll);
+        Assert.Equal(Most, new CacheSizeLimit().For(Most, bytes: 800, _memory, percent: null));
+    }
+
+    private long Of(long bytes, long used, long needed)
+    {
+        _heap.Use = new(used, needed, Limit: 100);
+        _heap.Collections++;
+        _memory.Measure(Percent, _now += TimeSpan.FromSeconds(1));
+        return _room.For(Most, bytes, _memory, Percent);
+    }
+
+    private sealed class Heap : IHeap
+    {
+        public HeapUse Use { get; set; }
+
+        public int Collections { get; set; }
+
+        public HeapUse Measure() => Use;
+
+        public void Collect()
+        {
+            // The test says when there was one.
+        }
+    }
+}

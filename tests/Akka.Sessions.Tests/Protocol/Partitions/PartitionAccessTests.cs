@@ -1,0 +1,99 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using static Akka.Sessions.Tests.Generators.SomeMembers;
+
+namespace Akka.Sessions.Tests.Partitions;
+
+/// <summary>Entries of the distributed cache that B and C hold, and A uses; and the other way round.</summary>
+public sealed class PartitionAccessTests
+{
+    private readonly ManagerInMemory _a = new("copies = 2", NullLogger.Instance);
+
+    public PartitionAccessTests()
+    {
+        _a.See(new ViewMember(B), new ViewMember(C));
+        _a.Tell(new NotesChanged([.. new[] { B, C }.Select(member => new MemberNote(member, IsDrained: false) { Copies = 2 })]));
+    }
+
+    [Fact]
+    public async Task An_entry_is_asked_of_one_member_and_nobody_else_answers_for_it()
+    {
+        var (answer, key) = (new TaskCompletionSource<PartitionSlice>(), CacheKey.Of("tea"));
+        _a.Tell(new PartitionWanted(B, key, answer));
+        var question = Assert.Single(_a.SentTo<PartitionRequest>(B));
+        var payload = PieceCodec.Write(new(CacheKey.IdOf(key.Partition), Written(key.Name).State), PieceCodec.NoAuthor);
+
+        _a.Tell(new PartitionReply(question.Id + 1, true, payload), B);
+        _a.Tell(new PartitionReply(question.Id, true, payload), C);
+        _a.Tell(new PartitionReply(question.Id, true, new byte[] { 0xFF, 1, 2 }), B);
+        Assert.False(answer.Task.IsCompleted);
+        Assert.Equal(1, _a.Board.Counters[Figure.RefusedMessages]);
+
+        _a.Tell(new PartitionReply(question.Id, true, payload), B);
+        var part = await answer.Task;
+        Assert.True(part.IsWhole);
+        Assert.True(part.State.Attributes.TryGetValue(key.Name, out _));
+    }
+
+    [Fact]
+    public void Who_waits_for_a_member_that_cannot_be_reached_learns_that_at_once()
+    {
+        var (key, before, after) = (CacheKey.Of("tea"), new TaskCompletionSource<PartitionSlice>(), new TaskCompletionSource<PartitionSlice>());
+        _a.Tell(new PartitionWanted(B, key, before));
+        Assert.False(before.Task.IsCompleted);
+
+        _a.See(new ViewMember(B, IsReachable: false), new ViewMember(C));
+        _a.Tell(new PartitionWanted(B, key, after));
+
+        Assert.All([before, after], answer => Assert.True(answer.Task.IsCanceled));
+    }
+
+    [Fact]
+    public void Who_is_asked_sends_the_entry_alone_or_that_it_was_removed_and_how_late_the_last_write_was()
+    {
+        var key = KeyWhere(isHere: true);
+        var id = CacheKey.IdOf(key.Partition);
+        var partition = Written(key.Name, key.MarkName, "another").State;
+        _a.Tell(new MergeRequest(new(id, partition), default, null));
+
+        Assert.Equal([key.Name, key.MarkName], AnswerTo(key).Attributes.LiveNames);
+        Assert.Equal(partition.HighestStamp, AnswerTo(key with { Name = "" }).HighestStamp);
+        Assert.Equal(0, AnswerTo(key with { Name = "" }).Attributes.Count);
+
+        var removed = partition.Write(new() { Attributes = new Dictionary<string, byte[]?> { [key.Name] = null } }, Now, B.Incarnation);
+        _a.Tell(new MergeRequest(new(id, removed.Delta), default, null));
+        Assert.Equal(removed.State.HighestStamp, AnswerTo(key).Attributes.StampOf(key.Name));
+        Assert.Equal([key.MarkName], AnswerTo(key).Attributes.LiveNames);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_change_goes_to_all_and_stays_here_only_where_the_partition_is(bool isHere)
+    {
+        var key = KeyWhere(isHere);
+        var piece = new SessionPiece(CacheKey.IdOf(key.Partition), Written(key.Name).Delta);
+        var commit = new PendingCommit(CommitLevel.All, reachableOnly: true);
+
+        _a.Tell(new PartitionWritten(piece, commit));
+
+        Assert.Equal(piece, Assert.Single(_a.Offered));
+        Assert.Equal(isHere, _a.Board.Sessions.TryGet(piece.Id, out _));
+        Assert.False(commit.Task.IsCompleted);
+        foreach (var member in new[] { B, C }) _a.Tell(new Cursors(member, 0, [new(new(A.Incarnation), 1)]), member);
+        Assert.True(commit.Task.IsCompletedSuccessfully);
+    }
+
+    private static SessionWrite Written(params string[] names) => SessionState.Empty.Write(
+        new() { Attributes = names.ToDictionary(name => name, byte[]? (_) => [1]), Created = Now, IdleTimeout = Timeout.InfiniteTimeSpan },
+        Now,
+        A.Incarnation);
+
+    private CacheKey KeyWhere(bool isHere) => Enumerable.Range(0, 1000).Select(at => CacheKey.Of($"{at}"))
+        .First(key => _a.Board.Standing.Placement.Holds(A, CacheKey.IdOf(key.Partition)) == isHere);
+
+    private SessionState AnswerTo(CacheKey key)
+    {
+        _a.Tell(new PartitionRequest(7, key), B);
+        return Assert.Single(PieceCodec.Read(_a.SentTo<PartitionReply>(B).Last().Payload, PieceCodec.NoAuthor)).State;
+    }
+}
