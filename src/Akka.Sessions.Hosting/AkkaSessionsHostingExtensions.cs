@@ -45,7 +45,7 @@ public static class AkkaSessionsHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(akka);
         ArgumentNullException.ThrowIfNull(services);
-        var places = services.GetService<PlaceChoice>() ?? throw new InvalidOperationException(
+        var places = services.GetService<EndpointSelector>() ?? throw new InvalidOperationException(
             "There are no sessions for this actor system. Call builder.Services.AddAkkaSessions(), or without a web server AddSessionManager().");
         var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         var typed = akka.Configuration.GetOrElse(Config.Empty);

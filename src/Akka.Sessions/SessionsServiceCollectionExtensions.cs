@@ -22,7 +22,7 @@ public static class SessionsServiceCollectionExtensions
     public static IServiceCollection AddSessionManager(this IServiceCollection services, Action<SessionsOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(services);
-        if (services.Any(service => service.ServiceType == typeof(SessionSystem)))
+        if (services.Any(service => service.ServiceType == typeof(SessionsHostedService)))
         {
             if (configure is not null) services.Configure(configure);
             return services;
@@ -41,9 +41,9 @@ public static class SessionsServiceCollectionExtensions
         services.AddSingleton<ISharedKeyRing>(provider => provider.GetRequiredService<SharedKeyRing>());
         services.AddSingleton<IHolderRoutes, HolderRoutes>();
         services.AddTransient<GivenSystem>();
-        services.AddSingleton<PlaceChoice>();
-        services.AddSingleton<SessionSystem>();
-        services.AddHostedService(provider => provider.GetRequiredService<SessionSystem>());
+        services.AddSingleton<EndpointSelector>();
+        services.AddSingleton<SessionsHostedService>();
+        services.AddHostedService(provider => provider.GetRequiredService<SessionsHostedService>());
         return services;
     }
 }

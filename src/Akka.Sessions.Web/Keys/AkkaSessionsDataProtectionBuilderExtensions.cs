@@ -27,7 +27,7 @@ public static class AkkaSessionsDataProtectionBuilderExtensions
         builder.Services.AddAkkaSessions();
         builder.Services.TryAddSingleton<SharedKeyRepository>();
         SharedKeyRingProvider.Register(builder.Services);
-        KeysAfterStart.Register(builder.Services);
+        KeyRingLoader.Register(builder.Services);
         builder.Services.AddOptions<KeyManagementOptions>()
             .Configure<SharedKeyRepository>(static (options, repository) => options.XmlRepository = repository);
         builder.Services.Replace(ServiceDescriptor.Singleton(KeysToCompare));

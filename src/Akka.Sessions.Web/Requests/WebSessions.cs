@@ -19,7 +19,7 @@ internal sealed class WebSessions(
     LoneNodes loneNodes,
     TimeProvider clock,
     ILogger<WebSessions> log,
-    RepeatedLines repeated,
+    LogThrottle repeated,
     IDataProtectionProvider? protection = null,
     IHolderRoutes? holders = null)
 {

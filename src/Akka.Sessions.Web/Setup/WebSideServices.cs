@@ -26,7 +26,7 @@ internal static class WebSideServices
 
         services.AddSingleton<WebSideMarker>();
         services.AddSingleton<WebMeter>();
-        services.AddSingleton<RepeatedLines>();
+        services.AddSingleton<LogThrottle>();
         services.AddSingleton<WebSessions>();
         services.AddSingleton<LoneNodes>();
         services.TryAddSingleton<ISessionValueSerializer, JsonValueSerializer>();

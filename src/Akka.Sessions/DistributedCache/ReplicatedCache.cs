@@ -23,7 +23,7 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
     private readonly TimeProvider _clock;
     private readonly ILogger _log;
     private readonly ITimer _timer;
-    private readonly RepeatedLines _repeated;
+    private readonly LogThrottle _repeated;
     private int _isTimerRunning;
     private bool _isUsed;
 

@@ -93,7 +93,7 @@ internal sealed class Greetings(ManagerSurroundings node, IManagerPort port, Agr
         node.Log.HelloRefusedHere(hello.Member, reason);
         port.Send(hello.Member, new HelloRefused(node.ProtocolVersion, node.Self, reason) { ContextName = Settings.Context });
         Refuse(hello.Member, hello.ContextName);
-        if (IsStranger(hello)) node.Board.StrangerMet(hello.Member);
+        if (IsForeign(hello)) node.Board.ForeignNodeMet(hello.Member);
         return false;
     }
 
@@ -121,7 +121,7 @@ internal sealed class Greetings(ManagerSurroundings node, IManagerPort port, Agr
 
     private void Greet(MemberId member) => port.Send(member, new Hello(node.ProtocolVersion, Settings.Context, node.Self)
     {
-        Application = Settings.Application, IsContextChosen = Settings.IsContextChosen, IsHeir = Settings.IsHeir,
+        Application = Settings.Application, IsContextChosen = Settings.IsContextChosen, UsesFormerSystemName = Settings.UsesFormerSystemName,
     });
 
     private string? RefusalOf(Hello hello)
@@ -130,7 +130,7 @@ internal sealed class Greetings(ManagerSurroundings node, IManagerPort port, Agr
             return $"{hello.Member} speaks session protocol {hello.ProtocolVersion}, {node.Self} speaks {node.ProtocolVersion}";
         if (!string.Equals(hello.ContextName, Settings.Context, StringComparison.Ordinal))
             return $"{hello.Member} has context '{hello.ContextName}', {node.Self} has '{Settings.Context}' (akka.sessions.context)";
-        if (IsStranger(hello))
+        if (IsForeign(hello))
         {
             return $"{hello.Member} belongs to {hello.Application}, {node.Self} to {Settings.Application}. Give each a cluster of its own, with "
                 + "other addresses or another SystemName; or, if they are to share their sessions, the same akka.sessions.context";
@@ -139,8 +139,8 @@ internal sealed class Greetings(ManagerSurroundings node, IManagerPort port, Agr
         return null;
     }
 
-    private bool IsStranger(Hello hello) => SessionSettings.AreStrangers(
-        (hello.Application, hello.IsContextChosen, hello.IsHeir), (Settings.Application, Settings.IsContextChosen, Settings.IsHeir));
+    private bool IsForeign(Hello hello) => SessionSettings.AreForeign(
+        (hello.Application, hello.IsContextChosen, hello.UsesFormerSystemName), (Settings.Application, Settings.IsContextChosen, Settings.UsesFormerSystemName));
 
     private void Refuse(MemberId member, string contextName)
     {

@@ -89,7 +89,7 @@ internal sealed class KnownMembers : IHolders
             case DrainOrder order: _drains.OnOrder(order, View.ReachableOthers.Where(member => IsMet(member.Id))); break;
             case DrainOrderRequest request: _drains.OnRequest(request, CanBeTold(request.Member)); break;
             // Cards are for the actor that unites clusters, not for the manager.
-            case ClusterCard: _node.Board.Counters.Count(Figure.RefusedMessages); break;
+            case ClusterSummary: _node.Board.Counters.Count(Figure.RefusedMessages); break;
             default: return false;
         }
 

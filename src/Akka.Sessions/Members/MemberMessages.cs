@@ -34,8 +34,8 @@ internal sealed record Hello(int ProtocolVersion, string ContextName, MemberId M
     /// <summary>The application has named the context itself, maybe to share its sessions with other applications.</summary>
     public bool IsContextChosen { get; init; }
 
-    /// <inheritdoc cref="SessionSettings.IsHeir"/>
-    public bool IsHeir { get; init; }
+    /// <inheritdoc cref="SessionSettings.UsesFormerSystemName"/>
+    public bool UsesFormerSystemName { get; init; }
 }
 
 /// <summary>The answer to <see cref="Hello"/> if version and context are the same.</summary>

@@ -23,7 +23,7 @@ internal sealed class Trust(ManagerSurroundings node)
 
     public void RefuseForged(ISessionMessage message, MemberId? from)
     {
-        if (Refuse()) node.Log.MessageForged(message.GetType().Name, from?.ToString() ?? "a stranger");
+        if (Refuse()) node.Log.MessageForged(message.GetType().Name, from?.ToString() ?? "an unknown sender");
     }
 
     public void RefuseUnreadable(object message, WireFormatException cause)

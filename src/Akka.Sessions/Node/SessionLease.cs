@@ -6,7 +6,7 @@ namespace Akka.Sessions.Node;
 /// <param name="node">The node that wants it.</param>
 /// <param name="id">The session.</param>
 /// <param name="waitFor">Waits until this node has applied the commits that the tokens name, within <c>token-timeout</c>.</param>
-internal sealed class LeaseWish(SessionNode node, SessionId id, Func<IReadOnlyList<SessionToken>, CancellationToken, Task> waitFor)
+internal sealed class LeaseAcquisition(SessionNode node, SessionId id, Func<IReadOnlyList<SessionToken>, CancellationToken, Task> waitFor)
     : ILeaseWaiter
 {
     // The manager keeps the time. If it has not answered so much later, it has stopped, and never will.

@@ -49,7 +49,7 @@ internal sealed class SessionManager : ISessionManager
 
     private SessionNode Node => _node ?? throw new InvalidOperationException("The sessions are not started yet: they start with the host.");
 
-    private SessionRegister Register => new(Node);
+    private SessionQueries Register => new(Node);
 
     /// <summary>The application's keys, which the nodes share.</summary>
     public SharedKeyRing Keys { get; } = new();
@@ -145,10 +145,10 @@ internal sealed class SessionManager : ISessionManager
     {
         if (id.Value is null) throw new ArgumentException("A session needs an id.", nameof(id));
         var node = Node;
-        return new LeaseWish(node, id, (tokens, cancellation) => node.WaitForAsync(tokens, cancellation)).AcquireAsync(cancellationToken);
+        return new LeaseAcquisition(node, id, (tokens, cancellation) => node.WaitForAsync(tokens, cancellation)).AcquireAsync(cancellationToken);
     }
 
-    public SessionStatistics Statistics => StatisticsOf.Board(Node.Board);
+    public SessionStatistics Statistics => StatisticsCollector.Board(Node.Board);
 
     public SessionPage List(string? after = null, int count = 100, string? principal = null, string? attribute = null) =>
         Awaited(() => ListAsync(after, count, principal, attribute));

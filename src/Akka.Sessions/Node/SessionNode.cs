@@ -83,7 +83,7 @@ internal sealed class SessionNode
     public string EndReason => ReasonOf(_shutdown);
 
     /// <summary>What the next life of this node takes over. Only to be read when this one has ended.</summary>
-    public NodeLegacy Legacy => new(Counters, [.. Board.Former, new FormerLife(Board.Sessions, Board.Contact)], Board.IsDrained);
+    public RestartState RestartState => new(Counters, [.. Board.Former, new PreviousIncarnation(Board.Sessions, Board.Contact)], Board.IsDrained);
 
     /// <exception cref="SessionSettingsException">The actor system lacks something, or has sessions already.</exception>
     public static SessionNode Start(
@@ -92,11 +92,11 @@ internal sealed class SessionNode
         TimeProvider clock,
         ILoggerFactory loggers,
         int protocolVersion = ProtocolVersion.Current,
-        NodeLegacy? legacy = null,
-        KeyComparison? keys = null,
+        RestartState? restartState = null,
+        KeyRingComparison? keys = null,
         IReadOnlyList<string>? listed = null)
     {
-        var counters = legacy?.Counters ?? new SessionCounters();
+        var counters = restartState?.Counters ?? new SessionCounters();
         SystemRequirements.Meet(system, settings, () => counters.Count(Figure.RefusedMessages));
         var log = loggers.CreateLogger("Akka.Sessions");
         var address = Cluster.Cluster.Get(system).SelfUniqueAddress;
@@ -107,9 +107,9 @@ internal sealed class SessionNode
             Counters = counters, Began = clock.GetTimestamp(),
             Watch = events,
             Awaited = listed is null ? null : "the node looks for its cluster",
-            Former = legacy?.Lives ?? [],
+            Former = restartState?.Lives ?? [],
             StandingChanged = new TransferSpan(self).OnStanding,
-            IsDrained = legacy is { IsDrained: true }, Sessions = { Room = { Heap = new ProcessHeap() } },
+            IsDrained = restartState is { IsDrained: true }, Sessions = { Room = { Heap = new ProcessHeap() } },
             RunAside = static work => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false),
         };
         var seedNodes = string.Join(", ", listed ?? []);

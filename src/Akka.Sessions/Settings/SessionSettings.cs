@@ -40,7 +40,7 @@ internal sealed record SessionSettings(SettingsReader Hocon)
     /// <summary>
     /// The application has given its actor system the name of another one, to take over the sessions of that one: it was renamed.
     /// </summary>
-    public bool IsHeir { get; init; }
+    public bool UsesFormerSystemName { get; init; }
 
     /// <summary>The name of this node for sticky load balancers, if it has one.</summary>
     public string? Route { get; init; }
@@ -127,12 +127,12 @@ internal sealed record SessionSettings(SettingsReader Hocon)
     /// Whether two nodes of the same context are of different applications, and met by mistake. Two that have both named it want to share it, and
     /// so does an heir.
     /// </summary>
-    public static bool AreStrangers(
-        (string Application, bool IsContextChosen, bool IsHeir) one, (string Application, bool IsContextChosen, bool IsHeir) other) =>
+    public static bool AreForeign(
+        (string Application, bool IsContextChosen, bool UsesFormerSystemName) one, (string Application, bool IsContextChosen, bool UsesFormerSystemName) other) =>
         one.Application.Length > 0 && other.Application.Length > 0
             && !one.Application.Equals(other.Application, StringComparison.OrdinalIgnoreCase)
             && !(one.IsContextChosen && other.IsContextChosen)
-            && one.IsHeir == other.IsHeir;
+            && one.UsesFormerSystemName == other.UsesFormerSystemName;
 }
 
 /// <summary>Where an event is raised.</summary>

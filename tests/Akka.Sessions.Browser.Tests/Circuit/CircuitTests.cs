@@ -20,7 +20,7 @@ public sealed class CircuitTests
         await using var circuits = await OpenCircuits.StartAsync();
         var (here, there) = (circuits.Nodes[0], circuits.Nodes[1]);
         // So it neither joins servers that the settings list, nor finds sessions that another test has left.
-        Assert.NotNull(here.Services.GetRequiredService<PlaceChoice>().Start.Starter);
+        Assert.NotNull(here.Services.GetRequiredService<EndpointSelector>().Start.Starter);
         var page = await circuits.VisitAsync(here);
 
         await AddAsync(page, 1);

@@ -42,7 +42,7 @@ internal sealed class ClusterNode : IAsyncDisposable
         var config = NodeConfig.Read(options, Environment.CurrentDirectory);
         var manager = new SessionManager { Cache = cache };
         var settings = SessionSettingsReader.Read(config, options) with { Application = application };
-        var source = new OwnSystem(options.SystemName, config, loggers);
+        var source = new OwnedActorSystem(options.SystemName, config, loggers);
         var plan = new NodePlan(source, settings, returns ? Recovery.NewActorSystem : Recovery.None) { ProtocolVersion = protocolVersion };
         var runner = new NodeRunner(plan, manager, clock, loggers);
         runner.Start();

@@ -122,7 +122,7 @@ internal static class FailureModel
         ],
         ["Two clusters of the application have started apart"] =
         [
-            "ReunionTests.Clusters_that_were_founded_apart_become_one_and_the_greater_one_stays",
+            "ClusterMergeTests.Clusters_that_were_founded_apart_become_one_and_the_greater_one_stays",
         ],
         ["Two requests write the same attribute at the same time"] =
         [
@@ -168,7 +168,7 @@ internal static class FailureModel
         ],
         ["The network is cut; list of nodes or `AutoDowning`"] =
         [
-            "ReunionTests.Two_nodes_that_went_on_alone_during_a_cut_become_one_cluster_with_the_writes_of_both",
+            "ClusterMergeTests.Two_nodes_that_went_on_alone_during_a_cut_become_one_cluster_with_the_writes_of_both",
         ],
         ["The node with the lower address crashes; `keep-majority`"] =
         [

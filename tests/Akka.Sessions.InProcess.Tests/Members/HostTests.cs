@@ -140,7 +140,7 @@ public sealed class HostTests
         await host.StartAsync();
         var manager = host.Services.GetRequiredService<ISessionManager>();
         await Eventually.HoldsAsync("the host ready", () => manager.Status.IsReady);
-        var system = host.Services.GetRequiredService<SessionSystem>().System!;
+        var system = host.Services.GetRequiredService<SessionsHostedService>().System!;
         using var other = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, port);
         system.RegisterOnTermination(other.Start);
 

@@ -70,7 +70,7 @@ public sealed partial class TomcatDefectTests
         // nobody has to set, so there is no key for them.
         Assert.Equal(
             [
-                "Application", "IsHeir", "Route",
+                "Application", "UsesFormerSystemName", "Route",
                 "Lookup.Limits.Waiters", "Lookup.Limits.Remembered", "Lookup.Limits.RememberedFor",
                 "Exclusive.Resend", "Exclusive.Doubt", "Exclusive.Page",
             ],

@@ -106,7 +106,7 @@ internal sealed class PlayedLife(PlayedWorld world, PlayedNode node, MemberId id
         });
     }
 
-    private void SendCard(string address, ClusterCard card) => Send(address, other =>
+    private void SendCard(string address, ClusterSummary card) => Send(address, other =>
     {
         if (other.Lifecycle.OnCard(card, other.Here, world.Now) is { } answer) other.SendCard(id.Address, answer);
     });

@@ -130,7 +130,7 @@ internal sealed class FaultPlan(SimulatedWorld world)
         if (node.Life is not { IsAlive: true, IsDraining: false } life || world.Living.Count(other => other.MayServe) < 2 || !MayLoseSome()) return;
         world.Faults.Leaves++;
         world.Trace.Note(life.Id, "leaves");
-        new Departure(world, node, life).Begin(() => world.Time.After(world.Between(500, 4000), () => Restart(node)));
+        new GracefulShutdown(world, node, life).Begin(() => world.Time.After(world.Between(500, 4000), () => Restart(node)));
     }
 
     private void Pause(SimulatedNode node)

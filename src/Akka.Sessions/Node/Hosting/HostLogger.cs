@@ -35,7 +35,7 @@ internal sealed class HostLogger : ReceiveActor
     private const string DeadLetter = "dead letters encountered";
 
     private readonly Dictionary<string, ILogger> _loggers = new(StringComparer.Ordinal);
-    private readonly RepeatedLines _repeated = new(TimeProvider.System);
+    private readonly LogThrottle _repeated = new(TimeProvider.System);
     private ILoggerFactory? _factory;
     private bool _hasAutoDowning;
 

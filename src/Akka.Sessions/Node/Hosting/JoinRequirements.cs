@@ -33,11 +33,11 @@ internal static class JoinRequirements
     /// </summary>
     public static bool IsOnlySeed(MemberId self, IEnumerable<Address> seeds) =>
         seeds.ToList() is [{ Host: { } host } only] && only.ToString() == self.Address
-            && !TypedAddress.IsLoopback(host);
+            && !ConfiguredAddress.IsLoopback(host);
 
     /// <summary>Whether a running actor system joins nobody else, and no other machine can join it.</summary>
     public static bool IsAlone(Cluster.Cluster cluster) =>
-        TypedAddress.IsLoopback(cluster.SelfAddress.Host) && cluster.Settings.SeedNodes.All(seed => seed == cluster.SelfAddress);
+        ConfiguredAddress.IsLoopback(cluster.SelfAddress.Host) && cluster.Settings.SeedNodes.All(seed => seed == cluster.SelfAddress);
 
     /// <summary>Logs the same for the application's own actor system, which is running already, and so is not refused.</summary>
     public static void Warn(ActorSystem system, ILogger log)
@@ -48,7 +48,7 @@ internal static class JoinRequirements
         if (!OperatingSystem.IsWindows() && config.GetString($"{Transport}.tcp-reuse-addr", "off") is not ("off" or "false"))
             log.ApplicationsPortShared($"{Transport}.tcp-reuse-addr");
         if (config.GetBoolean(PassiveConnections, true)) log.ApplicationsNodeMayBeDeaf(PassiveConnections);
-        if (config.GetBoolean(OverriddenKeys.ExitClr)) log.ApplicationsSystemEndsProcess(OverriddenKeys.ExitClr);
+        if (config.GetBoolean(HoconOverrides.ExitClr)) log.ApplicationsSystemEndsProcess(HoconOverrides.ExitClr);
         if (TextIn(config, $"{SessionSettings.Section}.role") is not { Length: > 0 } role) return;
         // The sessions don't set it themselves: the application may use the same tools to send to all its nodes.
         foreach (var key in ClusterTools.RoleKeys.Where(key => TextIn(config, key).Length == 0)) log.ApplicationsToolsSpeakToAll(role, key);
@@ -56,8 +56,8 @@ internal static class JoinRequirements
 
     private static IEnumerable<string> UnmetByAddress(Config config)
     {
-        if (OverriddenKeys.IsOff(config, OverriddenKeys.JoinRetry))
-            yield return $"{OverriddenKeys.JoinRetry} is off, so the node asks only once to join, and the others may not let it in yet. Remove it.";
+        if (HoconOverrides.IsOff(config, HoconOverrides.JoinRetry))
+            yield return $"{HoconOverrides.JoinRetry} is off, so the node asks only once to join, and the others may not let it in yet. Remove it.";
         if (config.HasPath(FormerTransport))
             yield return $"{FormerTransport} is from before Akka.NET 1.3, and overrides {Transport}. Move its keys there.";
         var key = TextAt(config, "public-hostname").Length > 0 ? "public-hostname" : "hostname";
@@ -68,7 +68,7 @@ internal static class JoinRequirements
                 + "reads and writes sessions, and no other node could join it. Set it to the address by which the other nodes reach this one, "
                 + "or to 127.0.0.1 if all run on this machine.";
         }
-        else if (TypedAddress.IsAnyNetwork(known))
+        else if (ConfiguredAddress.IsAnyNetwork(known))
         {
             yield return $"{Transport}.{key} is {known}, which no other node can connect to. "
                 + $"Set {Transport}.public-hostname to the address by which the other nodes reach this one.";

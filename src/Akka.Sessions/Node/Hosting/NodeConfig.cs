@@ -78,9 +78,9 @@ internal static class NodeConfig
         if (options.HoconSection is null && Forgotten(configuration) is { } forgotten) warn?.Invoke(forgotten);
         var typed = Said(options, configuration, warn)
             .SafeWithFallback(options.HoconFile is { } file ? ReadFile(Path.GetFullPath(file, contentRoot), warn) : Config.Empty);
-        if (typed.GetBoolean(OverriddenKeys.ExitClr))
+        if (typed.GetBoolean(HoconOverrides.ExitClr))
         {
-            warn?.Invoke($"{OverriddenKeys.ExitClr} has no effect, since a removed node comes back in the same process. To end the process if it "
+            warn?.Invoke($"{HoconOverrides.ExitClr} has no effect, since a removed node comes back in the same process. To end the process if it "
                 + $"can't come back, set {SessionSettings.Section}.stop-host-when-downed.");
         }
 
@@ -89,9 +89,9 @@ internal static class NodeConfig
 
     /// <param name="typed">What the application has set.</param>
     /// <param name="place">Its place in the cluster.</param>
-    public static Config Complete(Config typed, NodePlace? place = null)
+    public static Config Complete(Config typed, NodeEndpoint? place = null)
     {
-        var config = OverriddenKeys.For(typed)
+        var config = HoconOverrides.For(typed)
             .SafeWithFallback(ConfigurationFactory.ParseString(place?.AddressAndSeeds ?? ""))
             .SafeWithFallback(typed)
             .SafeWithFallback(ConfigurationFactory.ParseString(place?.Hocon ?? ""))
@@ -99,7 +99,7 @@ internal static class NodeConfig
             .SafeWithFallback(ConfigurationFactory.ParseString(Defaults))
             .SafeWithFallback(Reference)
             .SafeWithFallback(SessionMessageSerializer.Bindings);
-        NodeKeys.Check(config);
+        NodeHoconKeys.Check(config);
         return config;
     }
 
@@ -109,7 +109,7 @@ internal static class NodeConfig
         SessionsOptions options, ActorSystem system, IConfiguration? configuration = null, Action<string>? warn = null)
     {
         var config = Said(options, configuration, warn).SafeWithFallback(system.Settings.Config).SafeWithFallback(Reference);
-        NodeKeys.Check(config);
+        NodeHoconKeys.Check(config);
         return config;
     }
 
@@ -124,7 +124,7 @@ internal static class NodeConfig
     {
         try
         {
-            var typed = new HoconSection(new(source), NodeKeys.All);
+            var typed = new HoconSection(new(source), NodeHoconKeys.All);
             read(typed);
             new HoconCheck(warn).Check(typed);
             var resolved = new HoconResolver(typed, environment ?? Environment.GetEnvironmentVariable).Resolve();
@@ -180,7 +180,7 @@ internal static class NodeConfig
 /// Keys that have the same value in every actor system that is made for the sessions. Many files for Akka.NET set them, since they are for
 /// applications that consist of actors. Here they would cost sessions, or keep a node from starting or coming back.
 /// </summary>
-internal static class OverriddenKeys
+internal static class HoconOverrides
 {
     public const string ExitClr = "akka.coordinated-shutdown.exit-clr";
     public const string JoinRetry = "akka.cluster.retry-unsuccessful-join-after";

@@ -15,7 +15,7 @@ internal interface IActorSystemSource
 
     /// <param name="place">The place that the list has for the node now; null if it is the first one.</param>
     /// <exception cref="SessionSettingsException">The actor system does not start; the message says where and why.</exception>
-    ActorSystem Start(NodePlace? place);
+    ActorSystem Start(NodeEndpoint? place);
 
     /// <summary>Ends the actor system, unless it is the application's.</summary>
     Task EndAsync(ActorSystem system);
@@ -28,13 +28,13 @@ internal interface IActorSystemSource
 internal sealed record NodePlan(IActorSystemSource Source, SessionSettings Settings, Recovery Recovery)
 {
     /// <summary>Its place in the cluster; null if only the actor system's configuration says that.</summary>
-    public NodePlace? Place { get; init; }
+    public NodeEndpoint? Place { get; init; }
 
     /// <summary>The application's list of nodes; null if the node uses none.</summary>
-    public ListedPlaces? List { get; init; }
+    public NodeListResolver? List { get; init; }
 
     /// <summary>Compares the application's keys with those of other members.</summary>
-    public KeyComparison? Keys { get; init; }
+    public KeyRingComparison? Keys { get; init; }
 
     public int ProtocolVersion { get; init; } = Members.ProtocolVersion.Current;
 }
@@ -54,7 +54,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeLifecycle _life = null!;
     private Task _restarting = Task.CompletedTask;
-    private Departure? _departure;
+    private GracefulShutdown? _shutdown;
 
     public ActorSystem System { get; private set; } = null!;
 
@@ -66,7 +66,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     public Task WhenFailed => _failed.Task;
 
     /// <exception cref="SessionSettingsException">The actor system does not start; the message says where and why.</exception>
-    public void Start() => Begin(place: null, legacy: null);
+    public void Start() => Begin(place: null, restartState: null);
 
     /// <summary>Starts no other actor system from now on. Returns false if the node is stopping already.</summary>
     public bool BeginStopping()
@@ -95,14 +95,14 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     public async Task DrainAsync(TimeSpan hostTimeout, CancellationToken cancellationToken)
     {
         await StopRestartingAsync();
-        _departure = new(System, Node, hostTimeout, clock, _log) { IsAlone = plan is { Source: OwnSystem, Place.IsAlone: true } };
-        await _departure.DrainAsync(cancellationToken);
+        _shutdown = new(System, Node, hostTimeout, clock, _log) { IsAlone = plan is { Source: OwnedActorSystem, Place.IsAlone: true } };
+        await _shutdown.DrainAsync(cancellationToken);
         Update(Node, life => life.OnDrained());
     }
 
     /// <summary>The second step of a stop. Returns null if there was no first step.</summary>
-    /// <inheritdoc cref="Departure.LeaveAsync"/>
-    public Task? LeaveAsync(Task served) => _departure?.LeaveAsync(served);
+    /// <inheritdoc cref="GracefulShutdown.LeaveAsync"/>
+    public Task? LeaveAsync(Task served) => _shutdown?.LeaveAsync(served);
 
     /// <summary>Also ends everything if the host was never stopped.</summary>
     public async ValueTask DisposeAsync()
@@ -110,24 +110,24 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         await StopRestartingAsync();
         // The node ends now because of this, and was not removed by other nodes.
         Node.StopTakingNewWork();
-        _departure?.Dispose();
+        _shutdown?.Dispose();
         await plan.Source.EndAsync(System);
         _stopping.Dispose();
     }
 
-    private void Begin(NodePlace? place, NodeLegacy? legacy)
+    private void Begin(NodeEndpoint? place, RestartState? restartState)
     {
         var system = plan.Source.Start(place);
         SessionNode node;
         try
         {
             var list = ListOf(place ?? plan.Place, SystemRequirements.ClusterOf(system).SelfAddress);
-            node = SessionNode.Start(system, plan.Settings, clock, loggers, plan.ProtocolVersion, legacy, plan.Keys, list.Addresses);
-            if (plan.Source is OwnSystem) node.Board.StrangerMet = member => LeaveStrangers(node, member);
+            node = SessionNode.Start(system, plan.Settings, clock, loggers, plan.ProtocolVersion, restartState, plan.Keys, list.Addresses);
+            if (plan.Source is OwnedActorSystem) node.Board.ForeignNodeMet = member => LeaveForeignCluster(node, member);
             lock (_gate)
             {
                 _life ??= new(plan.Recovery, LifecycleTimeouts.Of(plan.Settings, node.ClusterSettings.SeedNodeTimeout));
-                _life.OnStarted(ClusterCard.Of(node.Self, plan.Settings), list, clock.GetUptime());
+                _life.OnStarted(ClusterSummary.Of(node.Self, plan.Settings), list, clock.GetUptime());
                 (System, Node) = (system, node);
                 Publish();
             }
@@ -213,7 +213,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
                 _restarting = Task.Run(() => RestartAsync(system, node, delay));
                 break;
             case NodeStep.GiveUp:
-                if (plan.Source is BorrowedSystem) _log.ApplicationsSystemLost(node.EndReason);
+                if (plan.Source is BorrowedActorSystem) _log.ApplicationsSystemLost(node.EndReason);
                 else if (_life.Failures >= NodeLifecycle.Attempts) _log.NotReturned(NodeLifecycle.Attempts, node.EndReason, cause);
                 _failed.TrySetResult();
                 break;
@@ -231,7 +231,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     // Visitors are served here until the load balancer sends them to other nodes.
     private async Task DrainToEndAsync(ActorSystem system, SessionNode node)
     {
-        using var departure = new Departure(system, node, Timeout.InfiniteTimeSpan, clock, _log);
+        using var departure = new GracefulShutdown(system, node, Timeout.InfiniteTimeSpan, clock, _log);
         await departure.DrainAsync(_stopping.Token);
         Update(node, life => life.IsStopping ? null : life.OnDrained());
     }
@@ -245,7 +245,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
             await ending.WaitAsync(EndTimeout, clock, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Task.Delay(delay, clock, _stopping.Token);
             if (!ending.IsCompleted) _log.FormerNotEnded(former.Self, EndTimeout);
-            Begin(plan.List is { MayChange: true } list ? await FindPlaceAsync(list, former.Self) : null, former.Legacy);
+            Begin(plan.List is { MayChange: true } list ? await FindPlaceAsync(list, former.Self) : null, former.RestartState);
         }
         catch (Exception e)
         {
@@ -254,7 +254,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     }
 
     // The machine may have another address by now. While it has no network, it has none.
-    private async Task<NodePlace> FindPlaceAsync(ListedPlaces list, MemberId former)
+    private async Task<NodeEndpoint> FindPlaceAsync(NodeListResolver list, MemberId former)
     {
         for (var isFirst = true; ; isFirst = false)
         {
@@ -264,7 +264,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         }
     }
 
-    private async Task RefreshAsync(ListedPlaces list, SessionNode node)
+    private async Task RefreshAsync(NodeListResolver list, SessionNode node)
     {
         if (await list.FindAgainAsync(node.AkkaCluster.SelfAddress) is not { } place) return;
         Update(node, life =>
@@ -275,16 +275,16 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         });
     }
 
-    private ListedNodes ListOf(NodePlace? place, Address self) => place switch
+    private ListedNodes ListOf(NodeEndpoint? place, Address self) => place switch
     {
         { IsAlone: true } => ListedNodes.Of([self.ToString()]),
         { Nodes: { } nodes } => new(plan.List!.Entries, nodes) { MayGrow = place.MayGrow },
-        _ => ListedNodes.Of(plan.Source.SeedNodes) with { IsLeftToAkka = plan is { Source: BorrowedSystem, Recovery: Recovery.None } },
+        _ => ListedNodes.Of(plan.Source.SeedNodes) with { IsLeftToAkka = plan is { Source: BorrowedActorSystem, Recovery: Recovery.None } },
     };
 
     // The cluster belongs to the application of its oldest member. The node of another application has come there by its configuration. If
     // it started again, it would come there again.
-    private void LeaveStrangers(SessionNode node, MemberId member)
+    private void LeaveForeignCluster(SessionNode node, MemberId member)
     {
         var (cluster, role) = (node.AkkaCluster, plan.Settings.Role);
         var oldest = cluster.State.Members.Where(other => role.Length == 0 || other.HasRole(role)).Order(Member.AgeOrdering).First();

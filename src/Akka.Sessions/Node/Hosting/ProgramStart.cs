@@ -44,7 +44,7 @@ internal sealed record ProgramStart(string? Starter)
     /// Whether the node must stay alone. Those of tests may form a cluster, but only with addresses that no other machine can have.
     /// </summary>
     public bool IsAlone(SessionsOptions options, Config typed) =>
-        IsByTool || (Starter is not null && !HostsIn(options, typed).All(TypedAddress.IsLoopback));
+        IsByTool || (Starter is not null && !HostsIn(options, typed).All(ConfiguredAddress.IsLoopback));
 
     private static bool IsCalledBy(Assembly factory) =>
         new StackTrace().GetFrames().Any(frame => frame.GetMethod()?.DeclaringType?.Assembly == factory);
@@ -59,6 +59,6 @@ internal sealed record ProgramStart(string? Starter)
     {
         if (!string.IsNullOrWhiteSpace(options.Nodes)) return NodeList.Read(options.Nodes).Select(node => node.Host);
         var seeds = typed.GetStringList("akka.cluster.seed-nodes", []).Select(seed => Address.TryParse(seed, out var address) ? address.Host : null);
-        return seeds.Append(new TypedAddress(typed).Host).OfType<string>();
+        return seeds.Append(new ConfiguredAddress(typed).Host).OfType<string>();
     }
 }

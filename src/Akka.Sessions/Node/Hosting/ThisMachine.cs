@@ -114,7 +114,7 @@ internal sealed record ThisMachine(string Name, IReadOnlySet<IPAddress> Addresse
             return FoundNodes.Behind(node, reached, own);
         if (own.Length == 0) return new([node], []);
         var isOuter = node.IsIp || !(IPAddress.IsLoopback(own[0]) || own[0].IsIPv6LinkLocal);
-        var isCertain = TypedAddress.IsLoopback(node.Host) || (isOuter && (own.Length == 1 || sources.Contains(own[0])));
+        var isCertain = ConfiguredAddress.IsLoopback(node.Host) || (isOuter && (own.Length == 1 || sources.Contains(own[0])));
         return new([node], [new(node, isCertain ? own[0].ToString() : everywhere)]);
     }
 

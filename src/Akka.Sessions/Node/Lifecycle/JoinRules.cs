@@ -49,7 +49,7 @@ internal sealed class JoinRules(KnownNodes nodes, TimeSpan begun, IReadOnlyList<
         return (Ask(next, now), awaited);
     }
 
-    private bool IsInDestination(ClusterCard card) =>
+    private bool IsInDestination(ClusterSummary card) =>
         destination.Intersect([card.Member.Address, card.Oldest!.Value.Address], StringComparer.Ordinal).Any();
 
     private (NodeStep?, string?) JoinBestOf(KnownNode[] members, TimeSpan now)

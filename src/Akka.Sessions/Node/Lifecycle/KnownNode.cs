@@ -47,7 +47,7 @@ internal enum Finding
 internal sealed record KnownNode(string Address, Finding Finding, TimeSpan Since, TimeSpan At)
 {
     /// <summary>The last card, if the node belongs with this one.</summary>
-    public ClusterCard? Card { get; init; }
+    public ClusterSummary? Card { get; init; }
 
     /// <summary>The node has said that it has sessions.</summary>
     public bool HasSessions { get; init; }
@@ -87,12 +87,12 @@ internal sealed record ListedNodes(IReadOnlyList<string> Entries, IReadOnlyList<
 /// <param name="Sessions">The number of live sessions here, including those that are still to be brought along.</param>
 internal sealed record OwnCluster(MemberId? Oldest, IReadOnlyList<MemberId> Holders, IReadOnlySet<string> Addresses, int Sessions)
 {
-    /// <inheritdoc cref="ClusterCard.Reachable"/>
+    /// <inheritdoc cref="ClusterSummary.Reachable"/>
     public IReadOnlyList<string> Reachable { get; init; } = [];
 
-    /// <inheritdoc cref="ClusterCard.IsReady"/>
+    /// <inheritdoc cref="ClusterSummary.IsReady"/>
     public bool IsReady { get; init; }
 
-    /// <inheritdoc cref="ClusterCard.IsBringing"/>
+    /// <inheritdoc cref="ClusterSummary.IsBringing"/>
     public bool IsBringing { get; init; }
 }

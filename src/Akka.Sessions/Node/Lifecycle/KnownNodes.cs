@@ -26,7 +26,7 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
     private int _lives;
 
     /// <summary>The card of this node, without a cluster.</summary>
-    public ClusterCard Self { get; private set; } = null!;
+    public ClusterSummary Self { get; private set; } = null!;
 
     /// <summary>The list of nodes. It changes when names get other addresses.</summary>
     public ListedNodes List { get; set; } = ListedNodes.Of([]);
@@ -44,7 +44,7 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
     };
 
     /// <summary>Called when this node has another actor system. Forgets all answers, but remembers former members.</summary>
-    public void BeginLife(ClusterCard self, ListedNodes list)
+    public void BeginLife(ClusterSummary self, ListedNodes list)
     {
         (Self, List, _holders) = (self, list, []);
         _lives++;
@@ -97,7 +97,7 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
     }
 
     /// <summary>Takes the card of a node, and finds out whether that node belongs with this one.</summary>
-    public void OnCard(ClusterCard card, TimeSpan now)
+    public void OnCard(ClusterSummary card, TimeSpan now)
     {
         var name = card.Member.Address;
         var finding = IsOfOtherSystem(name) ? Finding.OtherName : BelongsHere(card) ? Finding.Ours : Finding.Unconfirmed;
@@ -167,14 +167,14 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
         _answers.Values.Where(node => node.Finding is Finding.Ours && now - node.At <= AnswerLifetime);
 
     /// <summary>The cards that came within that time, even if their nodes no longer answer.</summary>
-    public IEnumerable<ClusterCard> CardsWithin(TimeSpan time, TimeSpan now) =>
+    public IEnumerable<ClusterSummary> CardsWithin(TimeSpan time, TimeSpan now) =>
         _answers.Values.Where(node => node.Card is not null && now - node.At <= time).Select(node => node.Card!);
 
     private TimeSpan ClosedFor =>
         _lives == 1 && PositionOf(Self.Member.Address) == 0 ? timeouts.FirstSeed : LifecycleTimeouts.Closed;
 
     // A node of an earlier release shows no evidence, so only this node's list and past count.
-    private bool BelongsHere(ClusterCard card) => card.Evidence is { } theirs
+    private bool BelongsHere(ClusterSummary card) => card.Evidence is { } theirs
         ? Evidence.BelongsWith(Self.Member.Address, theirs, card.Member.Address)
         : PositionOf(card.Member.Address) is not null || HasMet(card.Member) || (card.Oldest is { } oldest && HasMet(oldest));
 

@@ -79,7 +79,7 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
             // Akka.NET also answers "not found" if it couldn't send the question.
             case ActorIdentity { Subject: { } other }: OnFound(life, other, here); break;
             // A card counts only if its own member has sent it.
-            case ClusterCard card when Sender.Path.Address.ToString() == card.Member.Address: OnCard(life, card, here); break;
+            case ClusterSummary card when Sender.Path.Address.ToString() == card.Member.Address: OnCard(life, card, here); break;
             case AssociationErrorEvent failed when IsBarred(failed.Cause): life.Nodes.OnBarred(failed.RemoteAddress.ToString(), Now); break;
             case ThisActorSystemQuarantinedEvent barred: life.Nodes.OnBarred(barred.RemoteAddress.ToString(), Now); break;
             case ClusterEvent.MemberRemoved removed: OnRemoved(life, removed); break;
@@ -122,7 +122,7 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
         else other.Tell(life.QuestionFor(name, here, Now));
     }
 
-    private void OnCard(NodeLifecycle life, ClusterCard card, OwnCluster here)
+    private void OnCard(NodeLifecycle life, ClusterSummary card, OwnCluster here)
     {
         if (life.OnCard(card, here, Now) is { } answer) Sender.Tell(answer);
         // The sender may be new behind a name.

@@ -61,7 +61,7 @@ internal sealed class MergeRules(KnownNodes nodes)
     }
 
     // A member may be in another cluster, too: if it never heard that it was let in, and started a cluster itself.
-    private bool IsInOtherCluster(ClusterCard card, OwnCluster here) =>
+    private bool IsInOtherCluster(ClusterSummary card, OwnCluster here) =>
         card.Oldest is { } other && other != here.Oldest && card.IsOfApplicationOf(nodes.Self)
         && (!here.Addresses.Contains(card.Member.Address)
             || (card.Evidence is not null && !card.Reachable.Contains(nodes.Self.Member.Address, StringComparer.Ordinal)));
@@ -73,7 +73,7 @@ internal sealed class MergeRules(KnownNodes nodes)
 internal readonly record struct ClusterRank(bool IsFixed, bool HasSessions, int Members, string Address) : IComparable<ClusterRank>
 {
     // Nobody moves to a cluster that its own nodes are leaving.
-    public static ClusterRank Of(ClusterCard card) =>
+    public static ClusterRank Of(ClusterSummary card) =>
         card.Members == 0 ? default : new(card.IsFixed, card.Sessions > 0, card.Members, card.Oldest!.Value.Address);
 
     public int CompareTo(ClusterRank other)

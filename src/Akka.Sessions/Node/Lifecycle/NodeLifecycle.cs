@@ -45,7 +45,7 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
     /// <param name="self">The card of this node, without a cluster.</param>
     /// <param name="list">Its list of nodes.</param>
     /// <param name="now">The uptime.</param>
-    public void OnStarted(ClusterCard self, ListedNodes list, TimeSpan now)
+    public void OnStarted(ClusterSummary self, ListedNodes list, TimeSpan now)
     {
         Nodes.BeginLife(self with { IsFixed = recovery is Recovery.None }, list);
         (_join, _readiness, _merge) = (new(Nodes, now, _destination), new(Nodes, timeouts, now), new(Nodes));
@@ -112,7 +112,7 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
     }
 
     /// <summary>Returns what this node tells other nodes about itself.</summary>
-    public ClusterCard CardOf(OwnCluster here)
+    public ClusterSummary CardOf(OwnCluster here)
     {
         var card = Nodes.Self with { Evidence = Nodes.Evidence, Sessions = here.Sessions, IsBringing = here.IsBringing };
         // From the moment of the decision, so that no other node starts a cluster as well.
@@ -127,10 +127,10 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
     }
 
     /// <summary>Returns the question for the node with this address.</summary>
-    public ClusterCard QuestionFor(string name, OwnCluster here, TimeSpan now) => CardFor(name, here, now) with { IsQuestion = true };
+    public ClusterSummary QuestionFor(string name, OwnCluster here, TimeSpan now) => CardFor(name, here, now) with { IsQuestion = true };
 
     /// <summary>Takes the card of another node. Returns the card to send back; null if the other node wants none.</summary>
-    public ClusterCard? OnCard(ClusterCard card, OwnCluster here, TimeSpan now)
+    public ClusterSummary? OnCard(ClusterSummary card, OwnCluster here, TimeSpan now)
     {
         Nodes.OnCard(card, now);
         return card.IsQuestion ? CardFor(card.Member.Address, here, now) : null;
@@ -148,7 +148,7 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
         return outside.Union(members, StringComparer.Ordinal).Where(address => address != Nodes.Self.Member.Address);
     }
 
-    private ClusterCard CardFor(string name, OwnCluster here, TimeSpan now) => CardOf(here) with
+    private ClusterSummary CardFor(string name, OwnCluster here, TimeSpan now) => CardOf(here) with
     {
         IsGuarded = Nodes.At(name, now).Finding is not Finding.Ours && (Nodes.IsOfOtherSystem(name) || Nodes.PositionOf(name) is null),
     };

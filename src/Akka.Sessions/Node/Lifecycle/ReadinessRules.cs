@@ -54,7 +54,7 @@ internal sealed class ReadinessRules(KnownNodes nodes, LifecycleTimeouts timeout
     private bool IsSkipped(KnownNode node) => _skipped.Contains(node.Address, StringComparer.Ordinal);
 
     // Earlier releases don't say whether they are ready.
-    private bool IsServing(ClusterCard card) =>
+    private bool IsServing(ClusterSummary card) =>
         card.IsOfApplicationOf(nodes.Self) && (card.IsReady || card is { Evidence: null, Sessions: > 0, IsBringing: false });
 
     private bool IsMissing(KnownNode node, TimeSpan now) =>
@@ -97,7 +97,7 @@ internal sealed class ReadinessRules(KnownNodes nodes, LifecycleTimeouts timeout
     }
 
     // If neither of two clusters can move, they stay apart, however long anybody waits.
-    private bool IsUnderWay(ClusterCard card, OwnCluster here) =>
+    private bool IsUnderWay(ClusterSummary card, OwnCluster here) =>
         card.Sessions > 0 && card.IsOfApplicationOf(nodes.Self) && !here.Holders.Contains(card.Member)
         && (card.Oldest is null || !(nodes.Self.IsFixed && card.IsFixed));
 }

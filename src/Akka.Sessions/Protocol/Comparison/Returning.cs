@@ -73,7 +73,7 @@ internal sealed class Returning(
     /// </summary>
     public static TimeSpan SurelyRemembered(SessionSettings settings) => settings.TombstoneRetention / 2;
 
-    private IEnumerable<SessionPiece> ToBring(IReadOnlyList<FormerLife> lives, Moment moment)
+    private IEnumerable<SessionPiece> ToBring(IReadOnlyList<PreviousIncarnation> lives, Moment moment)
     {
         var limit = SurelyRemembered(Settings);
         foreach (var life in lives)

@@ -10,7 +10,7 @@ internal static class HandshakeFormat
     {
         var greeting = Greeting(hello.ProtocolVersion, hello.ContextName, hello.Member);
         greeting.IsContextChosen = hello.IsContextChosen;
-        (greeting.Application, greeting.Heir) = CommonFormat.Application(hello.Application, hello.IsHeir);
+        (greeting.Application, greeting.Heir) = CommonFormat.Application(hello.Application, hello.UsesFormerSystemName);
         return greeting;
     }
 
@@ -33,7 +33,7 @@ internal static class HandshakeFormat
         return new(greeting.ProtocolVersion, greeting.ContextName, CommonFormat.Member(greeting.Member))
         {
             Application = CommonFormat.ReadApplication(greeting.Application, greeting.Heir),
-            IsHeir = greeting.Heir.Length > 0,
+            UsesFormerSystemName = greeting.Heir.Length > 0,
             IsContextChosen = greeting.IsContextChosen,
         };
     }
@@ -97,7 +97,7 @@ internal static class CommonFormat
     }
 
     /// <summary>Earlier releases let nobody in who says the name of another application, and anybody who says none.</summary>
-    public static (string Application, string Heir) Application(string name, bool isHeir) => isHeir ? ("", name) : (name, "");
+    public static (string Application, string Heir) Application(string name, bool usesFormerSystemName) => usesFormerSystemName ? ("", name) : (name, "");
 
     public static string ReadApplication(string application, string heir) =>
         WireLimits.Text(heir.Length > 0 ? heir : application, WireLimits.ApplicationLength, "name of an application");

@@ -8,7 +8,7 @@ internal sealed class ManagerBoard(MemberId self)
     private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Standing _standing = new(new View(self, []), IsUp: false, IsTransferred: false, IsLinked: false);
     private IReadOnlyList<PeerFigures> _peers = [];
-    private IReadOnlyList<FormerLife> _former = [];
+    private IReadOnlyList<PreviousIncarnation> _former = [];
     private LastContact? _contact;
     private bool _isAnyNodeAway;
     private int _counted;
@@ -49,7 +49,7 @@ internal sealed class ManagerBoard(MemberId self)
     public SessionHandles Sessions { get; } = new();
 
     /// <summary>What this node had in earlier lives and has not brought along yet, the earliest life first.</summary>
-    public IReadOnlyList<FormerLife> Former
+    public IReadOnlyList<PreviousIncarnation> Former
     {
         get => Volatile.Read(ref _former);
         set => Volatile.Write(ref _former, value);
@@ -128,7 +128,7 @@ internal sealed class ManagerBoard(MemberId self)
     public Action<MemberId, ReadOnlyMemory<byte>> KeysShown { get; set; } = static (_, _) => { };
 
     /// <summary>Called when this node has met a member of another application, on the manager's thread.</summary>
-    public Action<MemberId> StrangerMet { get; set; } = static _ => { };
+    public Action<MemberId> ForeignNodeMet { get; set; } = static _ => { };
 
     /// <summary>Runs what takes too long for the manager's thread on another one.</summary>
     public Action<Action> RunAside { get; init; } = static work => work();

@@ -25,7 +25,7 @@ internal sealed class HoconCheck(Action<string>? warn)
         if (root.Find(akka.Path) is null) Warn($"{root.Place}: no key in it is under akka.");
     }
 
-    private void Check(HoconMember member, KnownKey known)
+    private void Check(HoconMember member, HoconKey known)
     {
         foreach (var value in member.Values)
         {
@@ -39,7 +39,7 @@ internal sealed class HoconCheck(Action<string>? warn)
         }
     }
 
-    private void CheckBelow(HoconMember member, KnownKey section)
+    private void CheckBelow(HoconMember member, HoconKey section)
     {
         if (member.Known is { } known)
         {

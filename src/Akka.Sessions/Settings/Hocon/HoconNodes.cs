@@ -35,7 +35,7 @@ internal sealed record HoconReference(HoconPlace Place, IReadOnlyList<string> Pa
 /// <summary>A section: <c>{ … }</c>, or what dots in a key make.</summary>
 /// <param name="Place">Where it begins.</param>
 /// <param name="Known">What may stand in it, where that is known.</param>
-internal sealed record HoconSection(HoconPlace Place, KnownKey? Known) : HoconNode(Place)
+internal sealed record HoconSection(HoconPlace Place, HoconKey? Known) : HoconNode(Place)
 {
     private readonly Dictionary<string, HoconMember> _members = new(StringComparer.Ordinal);
 
@@ -51,7 +51,7 @@ internal sealed record HoconSection(HoconPlace Place, KnownKey? Known) : HoconNo
 }
 
 /// <summary>One key with everything that was written for it, in that order.</summary>
-internal sealed record HoconMember(string Name, HoconPlace Place, KnownKey? Known)
+internal sealed record HoconMember(string Name, HoconPlace Place, HoconKey? Known)
 {
     private readonly List<HoconNode> _values = [];
 

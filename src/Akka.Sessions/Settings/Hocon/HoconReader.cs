@@ -222,7 +222,7 @@ internal sealed class HoconReader(
     /// <param name="Known">What may be its value.</param>
     /// <param name="Path">It and all above it.</param>
     /// <param name="List">Where the list begins that the value is an item of.</param>
-    private sealed record Written(HoconPlace Place, KnownKey? Known, IReadOnlyList<string> Path, HoconPlace? List = null)
+    private sealed record Written(HoconPlace Place, HoconKey? Known, IReadOnlyList<string> Path, HoconPlace? List = null)
     {
         public string Name => Path[^1];
     }

@@ -132,7 +132,7 @@ public sealed class ListedNamesTests
 
     private static Task<IPAddress[]> Failure(SocketError error) => Task.FromException<IPAddress[]>(new SocketException((int)error));
 
-    private ListedPlaces Places(string nodes, string hocon = "")
+    private NodeListResolver Places(string nodes, string hocon = "")
     {
         var machine = new ThisMachine("web1", Parse(_addresses).ToHashSet(), name => _answers.GetValueOrDefault(name) ?? Answer(""));
         return new(nodes, ConfigurationFactory.ParseString(hocon), "shop", () => machine, _clock);

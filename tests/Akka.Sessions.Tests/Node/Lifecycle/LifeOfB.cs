@@ -36,12 +36,12 @@ internal sealed class LifeOfB
         new(holders.Length > 0 ? holders[^1] : null, holders, holders.Select(member => member.Address).ToHashSet(), Sessions: 0);
 
     /// <summary>Returns the card of a node with the same list, which is in no cluster.</summary>
-    public ClusterCard CardOf(MemberId member) => new(member, "shop")
+    public ClusterSummary CardOf(MemberId member) => new(member, "shop")
     {
         Evidence = new(_list.Entries, _list.Addresses, [ClusterEvidence.HashOf(member)]) { FoundingOrder = Life.Nodes.PositionOf(member.Address) },
     };
 
-    public void Answers(ClusterCard card, string? at = null) => _answers[at ?? card.Member.Address] = () =>
+    public void Answers(ClusterSummary card, string? at = null) => _answers[at ?? card.Member.Address] = () =>
     {
         Life.Nodes.OnProbe(at ?? card.Member.Address, Finding.Slow, card.Member.Address, Now);
         Life.OnCard(card, Here, Now);

@@ -73,7 +73,7 @@ public sealed class PartingTests
     private static ManagerInMemory Parted(string hocon = "")
     {
         var contact = new LastContact(new ManagerInMemory().Moment, View(B), new Dictionary<string, Moment>());
-        return new(hocon, NullLogger.Instance, former: new FormerLife(new SessionHandles(), contact));
+        return new(hocon, NullLogger.Instance, former: new PreviousIncarnation(new SessionHandles(), contact));
     }
 
     private static Moment At(double seconds) => new(After(seconds * 1000), TimeSpan.FromSeconds(seconds));

@@ -150,7 +150,7 @@ public sealed class ReturnTests
     }
 
     // Held by A before: a session that was idle for 14 minutes a minute ago, and the end of another.
-    private static FormerLife Former(TimeSpan contactBefore)
+    private static PreviousIncarnation Former(TimeSpan contactBefore)
     {
         var now = new ManagerInMemory().Moment;
         var handles = new SessionHandles();

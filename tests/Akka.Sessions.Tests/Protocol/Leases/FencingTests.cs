@@ -118,7 +118,7 @@ public sealed class FencingTests
     private SessionState Brought(SessionId id)
     {
         _a.Tell(new MembersChanged([], IsMember: false));
-        var next = new ManagerInMemory(new FormerLife(_a.Board.Sessions, new(_a.Moment, View(B), new Dictionary<string, Moment>())));
+        var next = new ManagerInMemory(new PreviousIncarnation(_a.Board.Sessions, new(_a.Moment, View(B), new Dictionary<string, Moment>())));
         next.See();
         return StateIn(next, id);
     }

@@ -54,7 +54,7 @@ public sealed class AwayNodesTests
     public void A_node_that_has_come_back_misses_the_members_of_its_former_life()
     {
         var contact = new LastContact(_a.Moment, View(B), new Dictionary<string, Moment>());
-        var back = new ManagerInMemory(new FormerLife(new SessionHandles(), contact));
+        var back = new ManagerInMemory(new PreviousIncarnation(new SessionHandles(), contact));
         back.See();
 
         Assert.Equal(MayComeBack, LookFor(back));

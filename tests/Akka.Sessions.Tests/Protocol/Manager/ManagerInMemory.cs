@@ -14,7 +14,7 @@ internal sealed class ManagerInMemory : IManagerPort, ISessionPort, IOffersPort
     private readonly Offers _offers;
 
     /// <param name="former">What this node held before.</param>
-    public ManagerInMemory(params FormerLife[] former)
+    public ManagerInMemory(params PreviousIncarnation[] former)
         : this("", NullLogger.Instance, former: former)
     {
     }
@@ -23,7 +23,7 @@ internal sealed class ManagerInMemory : IManagerPort, ISessionPort, IOffersPort
     /// <param name="log">Where it logs.</param>
     /// <param name="seedNodes">As they are shown.</param>
     /// <param name="former">What this node held before.</param>
-    public ManagerInMemory(string hocon, ILogger log, string seedNodes = "", params FormerLife[] former)
+    public ManagerInMemory(string hocon, ILogger log, string seedNodes = "", params PreviousIncarnation[] former)
     {
         var settings = SettingsTests.Read(hocon);
         Board = new ManagerBoard(A) { Former = former };

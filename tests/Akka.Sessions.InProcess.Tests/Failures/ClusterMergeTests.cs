@@ -4,7 +4,7 @@ namespace Akka.Sessions.InProcess.Tests.Failures;
 
 /// <summary>Clusters of one application that have arisen apart, or were cut apart, become one.</summary>
 [TakesLong]
-public sealed class ReunionTests
+public sealed class ClusterMergeTests
 {
     private const string AutoDowning = """
         akka.cluster { downing-provider-class = "Akka.Cluster.AutoDowning, Akka.Cluster", auto-down-unreachable-after = 1 s }

@@ -14,10 +14,10 @@ namespace Akka.Sessions.Hosting;
 /// Starts the sessions of this node before the web server. When the host stops, the node first is not ready and hands over, while requests
 /// are still served. After the last one it leaves the cluster.
 /// </summary>
-internal sealed class SessionSystem(
+internal sealed class SessionsHostedService(
     IServiceProvider services,
     SessionManager manager,
-    PlaceChoice places,
+    EndpointSelector places,
     IOptions<SessionsOptions> options,
     IHostEnvironment environment,
     IHostApplicationLifetime lifetime,
@@ -47,11 +47,11 @@ internal sealed class SessionSystem(
         runner.Start();
         (_plan, _runner) = (plan, runner);
         if (plan.Place is { } place) places.LogLoneliness(place with { Nodes = place.Nodes ?? plan.Source.SeedNodes }, runner.Node);
-        if (plan.Source is BorrowedSystem borrowed)
+        if (plan.Source is BorrowedActorSystem borrowed)
         {
             _signals = StopSignals.For(runner.System, lifetime);
             if (services.GetService<StopWebServer>() is { } stopServer)
-                borrowed.EndAfterRequests(runner, stopServer, _served.Task, Departure.LeaveAfter(HostTimeout, plan.Settings.DrainTimeout));
+                borrowed.EndAfterRequests(runner, stopServer, _served.Task, GracefulShutdown.LeaveAfter(HostTimeout, plan.Settings.DrainTimeout));
         }
 
         if (plan.Settings.StopHostWhenDowned) _ = StopHostAfterAsync(runner.WhenFailed);
@@ -77,7 +77,7 @@ internal sealed class SessionSystem(
     {
         _served.TrySetResult();
         LeaveWhenServed();
-        if (_leaving is not null) await Departure.IsDoneAsync(_leaving.WaitAsync(cancellationToken));
+        if (_leaving is not null) await GracefulShutdown.IsDoneAsync(_leaving.WaitAsync(cancellationToken));
         else if (_runner is not null) await _runner.Node.StopAsync();
         _signals?.Dispose();
     }
@@ -92,7 +92,7 @@ internal sealed class SessionSystem(
     // The application's actor system goes on, unless a signal has come that ends it.
     private void LeaveWhenServed()
     {
-        if (_plan?.Source is OwnSystem || _signals is { HaveCome: true }) _leaving ??= _runner?.LeaveAsync(_served.Task);
+        if (_plan?.Source is OwnedActorSystem || _signals is { HaveCome: true }) _leaving ??= _runner?.LeaveAsync(_served.Task);
     }
 
     // Many applications have one for actors that only they use. If it has keys for a cluster, it lacks the provider by mistake.
@@ -116,7 +116,7 @@ internal sealed class SessionSystem(
         // The settings are checked before anything is started.
         var settings = SettingsIn(config, typed);
         if (place.IsAlone) settings = KeptInDevelopment(settings);
-        return new(new OwnSystem(place.SystemName, config, loggers, places.List), settings, Recovery.NewActorSystem)
+        return new(new OwnedActorSystem(place.SystemName, config, loggers, places.List), settings, Recovery.NewActorSystem)
         {
             Place = place, List = places.List,
         };
@@ -129,7 +129,7 @@ internal sealed class SessionSystem(
         var cluster = SystemRequirements.ClusterOf(given);
         if (string.IsNullOrWhiteSpace(options.Value.Nodes) && JoinRequirements.IsAlone(cluster)) settings = KeptInDevelopment(settings);
         JoinRequirements.Warn(given, _log);
-        var (source, place) = (new BorrowedSystem(given, lifetime, _log), await places.FindAsync(given));
+        var (source, place) = (new BorrowedActorSystem(given, lifetime, _log), await places.FindAsync(given));
         if ((place?.Nodes ?? source.SeedNodes).Count == 2
             && DowningByNumber.StrategyOf(cluster) is { } strategy and not SplitBrainResolverSettings.LeaseMajorityName)
         {
@@ -161,7 +161,7 @@ internal sealed class SessionSystem(
             // Also if it is the usual name: whoever types it has chosen it.
             IsContextChosen = settings.IsContextChosen || typed.HasPath($"{SessionSettings.Section}.context"),
             Route = options.Value.NodeRoute,
-            IsHeir = NodePlace.IsNameOfAnother(options.Value.SystemName, environment),
+            UsesFormerSystemName = NodeEndpoint.IsNameOfAnother(options.Value.SystemName, environment),
             Application = options.Value.GetType() == typeof(SessionsOptions) ? "" : $"{environment.ApplicationName} ({environment.EnvironmentName})",
         };
     }

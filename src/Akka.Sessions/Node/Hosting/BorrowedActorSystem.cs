@@ -7,7 +7,7 @@ namespace Akka.Sessions.Hosting;
 /// <summary>
 /// The application's own actor system. The sessions neither start nor end it, but let running requests finish before it ends.
 /// </summary>
-internal sealed class BorrowedSystem(ActorSystem system, IHostApplicationLifetime lifetime, ILogger log) : IActorSystemSource
+internal sealed class BorrowedActorSystem(ActorSystem system, IHostApplicationLifetime lifetime, ILogger log) : IActorSystemSource
 {
     private static readonly string[] PhasesBeforeLeaving =
     [
@@ -19,7 +19,7 @@ internal sealed class BorrowedSystem(ActorSystem system, IHostApplicationLifetim
 
     public string PortSetting => SystemFactory.PortKey;
 
-    public ActorSystem Start(NodePlace? place) => system;
+    public ActorSystem Start(NodeEndpoint? place) => system;
 
     public Task EndAsync(ActorSystem system) => Task.CompletedTask;
 

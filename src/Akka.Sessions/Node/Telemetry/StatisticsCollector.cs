@@ -1,7 +1,7 @@
 namespace Akka.Sessions.Telemetry;
 
 /// <summary>Collects the figures of a node from where they are counted.</summary>
-internal static class StatisticsOf
+internal static class StatisticsCollector
 {
     public static SessionStatistics Board(ManagerBoard board)
     {

@@ -8,7 +8,7 @@ namespace Akka.Sessions.Hosting;
 /// Stops a node together with its host. First the node is not ready, and hands over its commits. When the web server has stopped, it leaves
 /// the cluster and ends the actor system. Each step has a time limit, so that the last one begins before the host gives up.
 /// </summary>
-internal sealed class Departure : IDisposable
+internal sealed class GracefulShutdown : IDisposable
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -21,7 +21,7 @@ internal sealed class Departure : IDisposable
     private readonly CancellationTokenSource _mustLeave;
 
     /// <summary>The host's timeout is how long all its services together may take to stop.</summary>
-    public Departure(ActorSystem system, SessionNode node, TimeSpan hostTimeout, TimeProvider clock, ILogger log)
+    public GracefulShutdown(ActorSystem system, SessionNode node, TimeSpan hostTimeout, TimeProvider clock, ILogger log)
     {
         (_system, _node, _clock, _log) = (system, node, clock, log);
         _cluster = Cluster.Cluster.Get(system);

@@ -4,7 +4,7 @@ namespace Akka.Sessions.Node;
 /// <param name="Counters">The counters, which go on counting.</param>
 /// <param name="Lives">What this node had in its lives so far, the earliest life first.</param>
 /// <param name="IsDrained">Somebody has drained this node, and has not resumed it.</param>
-internal sealed record NodeLegacy(SessionCounters Counters, IReadOnlyList<FormerLife> Lives, bool IsDrained);
+internal sealed record RestartState(SessionCounters Counters, IReadOnlyList<PreviousIncarnation> Lives, bool IsDrained);
 
 /// <summary>What has ended a life of this node.</summary>
 internal enum EndCause

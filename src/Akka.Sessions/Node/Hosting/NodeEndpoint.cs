@@ -11,7 +11,7 @@ namespace Akka.Sessions.Hosting;
 /// <param name="SystemName">The name of the actor system.</param>
 /// <param name="Hocon">HOCON for this place. What the application has set comes first.</param>
 /// <param name="ListensAt">Where the node listens, if others on this machine may want to listen there, too.</param>
-internal sealed record NodePlace(string SystemName, string Hocon, IPEndPoint? ListensAt = null)
+internal sealed record NodeEndpoint(string SystemName, string Hocon, IPEndPoint? ListensAt = null)
 {
     private const string Transport = SystemRequirements.Transport;
 
@@ -82,10 +82,10 @@ internal sealed record NodePlace(string SystemName, string Hocon, IPEndPoint? Li
     /// <summary>Returns the place of a node whose application has no list: as HOCON says it, or alone.</summary>
     /// <param name="options">What the application has set.</param>
     /// <param name="typed">The HOCON that it has set.</param>
-    public static NodePlace WithoutList(SessionsOptions options, Config typed)
+    public static NodeEndpoint WithoutList(SessionsOptions options, Config typed)
     {
         string[] placed = [$"{Transport}.hostname", $"{Transport}.public-hostname", $"{Transport}.port", "akka.cluster.seed-nodes"];
-        var said = new TypedAddress(typed);
+        var said = new ConfiguredAddress(typed);
         return placed.Any(typed.HasPath) || said.HasBootstrap ? new(options.SystemName, "", said.ListensAt) : Alone(options.SystemName);
     }
 
@@ -107,7 +107,7 @@ internal sealed record NodePlace(string SystemName, string Hocon, IPEndPoint? Li
     }
 
     /// <summary>The place of a node that no other one will ever join, whatever the application has set.</summary>
-    public static NodePlace Alone(string systemName) => new(systemName, "akka.sessions.drain-delay = 0 s")
+    public static NodeEndpoint Alone(string systemName) => new(systemName, "akka.sessions.drain-delay = 0 s")
     {
         IsAlone = true,
         Address = $$"""{{Transport}} { hostname = "127.0.0.1", public-hostname = "", port = 0, public-port = 0 }""",
@@ -129,7 +129,7 @@ internal sealed record NodePlace(string SystemName, string Hocon, IPEndPoint? Li
 /// node can connect to. Such a value says nothing, and the list of nodes knows better.
 /// </summary>
 /// <param name="typed">The HOCON that the application has set, without any default.</param>
-internal sealed class TypedAddress(Config typed)
+internal sealed class ConfiguredAddress(Config typed)
 {
     private const string Version6Key = SystemRequirements.Version6Key;
     private const string Transport = SystemRequirements.Transport;

@@ -6,12 +6,12 @@ namespace Akka.Sessions.Node;
 /// <summary>
 /// Compares the application's keys with those of other members. Decrypting may take long, so it is not done on the manager's thread.
 /// </summary>
-internal sealed class KeyComparison
+internal sealed class KeyRingComparison
 {
     private readonly ISharedKeys? _keys;
     private readonly ILogger _log;
 
-    public KeyComparison(ISharedKeys? keys, ILogger log)
+    public KeyRingComparison(ISharedKeys? keys, ILogger log)
     {
         _keys = keys;
         _log = log;

@@ -9,7 +9,7 @@ namespace Akka.Sessions.Hosting;
 /// <param name="config">The whole configuration.</param>
 /// <param name="loggers">Where to log.</param>
 /// <param name="list">The application's list of nodes; null if it has none.</param>
-internal sealed class OwnSystem(string name, Config config, ILoggerFactory loggers, ListedPlaces? list = null) : IActorSystemSource
+internal sealed class OwnedActorSystem(string name, Config config, ILoggerFactory loggers, NodeListResolver? list = null) : IActorSystemSource
 {
     private const string Seeds = "akka.cluster.seed-nodes";
 
@@ -24,7 +24,7 @@ internal sealed class OwnSystem(string name, Config config, ILoggerFactory logge
 
     public string PortSetting => list?.PortSetting ?? SystemFactory.PortKey;
 
-    public ActorSystem Start(NodePlace? place)
+    public ActorSystem Start(NodeEndpoint? place)
     {
         var complete = place is null ? config : list!.Complete(place);
         if (list is null && complete.GetStringList(Seeds, []).Count == 0)

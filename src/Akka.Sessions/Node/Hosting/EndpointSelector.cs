@@ -13,38 +13,38 @@ namespace Akka.Sessions.Hosting;
 /// Chooses the place of this process in the cluster: in the list of nodes, where HOCON says, or alone. The place of an actor system that the
 /// application makes is chosen before it starts, if the application asks for that, and otherwise as far as that is possible later.
 /// </summary>
-internal sealed class PlaceChoice(
+internal sealed class EndpointSelector(
     IServiceProvider services, IOptions<SessionsOptions> options, IHostEnvironment environment, TimeProvider clock, ILoggerFactory loggers) : IDisposable
 {
     // Places that applications of this process have reserved.
     private static readonly HashSet<IPEndPoint> Here = [];
 
     private readonly ILogger _log = loggers.CreateLogger("Akka.Sessions");
-    private NodePlace? _chosen;
+    private NodeEndpoint? _chosen;
     private Socket? _reserved;
 
     /// <summary>How the program was started.</summary>
     public ProgramStart Start { get; } = ProgramStart.Of(services.GetService<IHostLifetime>(), environment);
 
     /// <summary>The list of nodes; null if there is none, or if this node doesn't use it.</summary>
-    public ListedPlaces? List { get; private set; }
+    public NodeListResolver? List { get; private set; }
 
     /// <summary>Chooses a place for an actor system that does not run yet.</summary>
     /// <param name="typed">The HOCON that the application has set.</param>
     /// <param name="cancellationToken">Ends the wait for names that do not lead to this machine yet.</param>
     /// <exception cref="SessionSettingsException">The list can't be read, or does not name this machine.</exception>
-    public async Task<NodePlace> ChooseAsync(Config typed, CancellationToken cancellationToken)
+    public async Task<NodeEndpoint> ChooseAsync(Config typed, CancellationToken cancellationToken)
     {
         if (Start.IsAlone(options.Value, typed)) return _chosen = KeptAlone(options.Value.SystemName);
         if (string.IsNullOrWhiteSpace(options.Value.Nodes))
         {
-            _chosen = NodePlace.WithoutList(options.Value, typed);
+            _chosen = NodeEndpoint.WithoutList(options.Value, typed);
             // Tests run at the same time, and the application may run beside them.
             if (Start.Starter is not null && _chosen.ListensAt is not null && TakeFree([_chosen]) is null) _chosen = KeptAlone(options.Value.SystemName);
             return _chosen;
         }
 
-        List = ListOf(typed, NodePlace.SystemNameOf(options.Value, environment));
+        List = ListOf(typed, NodeEndpoint.SystemNameOf(options.Value, environment));
         var places = await List.WaitAsync(_log, cancellationToken);
         _chosen = places.Count == 1 && (Start.Starter is null || places[0].ListensAt is null) ? places[0] : TakeFree(places);
         if (_chosen is not null || Start.Starter is null) return _chosen ??= places[^1];
@@ -56,7 +56,7 @@ internal sealed class PlaceChoice(
     /// Returns the place of the application's actor system, which runs already. Null if it knows by itself which nodes to join.
     /// </summary>
     /// <exception cref="SessionSettingsException">The list can't be read.</exception>
-    public async Task<NodePlace?> FindAsync(ActorSystem given)
+    public async Task<NodeEndpoint?> FindAsync(ActorSystem given)
     {
         List = null;
         var (config, cluster) = (given.Settings.Config, Cluster.Cluster.Get(given));
@@ -68,7 +68,7 @@ internal sealed class PlaceChoice(
 
         if (string.IsNullOrWhiteSpace(options.Value.Nodes))
         {
-            if (cluster.Settings.SeedNodes.IsEmpty && cluster.State.Members.IsEmpty && !new TypedAddress(config).HasBootstrap)
+            if (cluster.Settings.SeedNodes.IsEmpty && cluster.State.Members.IsEmpty && !new ConfiguredAddress(config).HasBootstrap)
             {
                 _log.ApplicationsSystemUnmet("It has no seed nodes, and AkkaSessions:Nodes is empty. Set one of them, unless the application "
                     + "joins the cluster in code. Without other nodes, it must join itself.");
@@ -79,7 +79,7 @@ internal sealed class PlaceChoice(
 
         var list = ListOf(config, given.Name);
         if (list.IsOverridden) return Ignore("akka.cluster.seed-nodes has the nodes that the actor system joins");
-        if (new TypedAddress(config).HasBootstrap) return Ignore("Akka.Management's Cluster Bootstrap finds the nodes");
+        if (new ConfiguredAddress(config).HasBootstrap) return Ignore("Akka.Management's Cluster Bootstrap finds the nodes");
         if (Start.IsAlone(options.Value, config)) return KeptAlone(given.Name);
         if (await list.FindAgainAsync(cluster.SelfAddress) is not { IsElsewhere: false } place)
             return Ignore($"the list has no address for {cluster.SelfAddress}. With Akka.Hosting, call WithSessions(services), which gives the actor system its address");
@@ -92,7 +92,7 @@ internal sealed class PlaceChoice(
     /// <summary>Logs why this node has no company, if that may be a mistake.</summary>
     /// <param name="place">Its place.</param>
     /// <param name="node">The node.</param>
-    public void LogLoneliness(NodePlace place, SessionNode node)
+    public void LogLoneliness(NodeEndpoint place, SessionNode node)
     {
         if (place.IsKeptAlone) _log.AloneForStarter(Start.Starter!);
         else if (place.IsAlone && environment.IsDevelopment()) _log.AloneInDevelopment();
@@ -113,7 +113,7 @@ internal sealed class PlaceChoice(
 
     // Returns null if there is none. That is so in tests, too, if another process has a place: it may be the application itself, and its tests must
     // not get into its cluster.
-    private NodePlace? TakeFree(IReadOnlyList<NodePlace> places)
+    private NodeEndpoint? TakeFree(IReadOnlyList<NodeEndpoint> places)
     {
         lock (Here)
         {
@@ -126,12 +126,12 @@ internal sealed class PlaceChoice(
 
     private static bool IsIp(string node) => IPAddress.TryParse(Address.Parse(node).Host, out _);
 
-    private static NodePlace KeptAlone(string systemName) => NodePlace.Alone(systemName) with { IsKeptAlone = true };
+    private static NodeEndpoint KeptAlone(string systemName) => NodeEndpoint.Alone(systemName) with { IsKeptAlone = true };
 
-    private ListedPlaces ListOf(Config typed, string systemName) =>
+    private NodeListResolver ListOf(Config typed, string systemName) =>
         new(options.Value.Nodes!, typed, systemName, () => services.GetService<ThisMachine>() ?? ThisMachine.Current, clock);
 
-    private NodePlace? Ignore(string reason)
+    private NodeEndpoint? Ignore(string reason)
     {
         _log.ListIgnored(reason);
         return null;

@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace Akka.Sessions.Node;
 
 /// <summary>Asks the session manager of this node something, and waits for its answer.</summary>
-internal static class ManagerQuestions
+internal static class ManagerClient
 {
     private const int Steps = 8;
 

@@ -3,7 +3,7 @@ namespace Akka.Sessions.Node;
 /// <summary>
 /// Lists, shows and ends sessions for a person. Each call goes through all sessions of this node. If others have more, these are asked.
 /// </summary>
-internal sealed class SessionRegister(SessionNode node)
+internal sealed class SessionQueries(SessionNode node)
 {
     private const int EndedAtOnce = 256;
     private const int AskedAtOnce = 1000;

@@ -3,7 +3,7 @@ namespace Akka.Sessions.Board;
 /// <summary>What an earlier life of this node, in the same process, had when it was removed from its cluster.</summary>
 /// <param name="Sessions">Its sessions as last published.</param>
 /// <param name="Contact">When it last knew everything that the others knew.</param>
-internal sealed record FormerLife(SessionHandles Sessions, LastContact? Contact)
+internal sealed record PreviousIncarnation(SessionHandles Sessions, LastContact? Contact)
 {
     /// <summary>Whether all its sessions may return. They may not if some could have ended elsewhere since.</summary>
     public bool MayReturnWhole(View view, Moment now, TimeSpan limit) => Contact?.IsRecentFor(view, now, limit) ?? false;

@@ -6,26 +6,26 @@ namespace Akka.Sessions.Hocon;
 /// <param name="Split">Lists whose items hold no commas, so that one environment variable can hold several.</param>
 /// <param name="Extended">A section with such a key may have others that the defaults don't have.</param>
 /// <param name="Verbatim">The key is off by default, and its other values are texts of any kind.</param>
-internal sealed record KeyRules(
+internal sealed record HoconKeyRules(
     string Closed, IReadOnlySet<string> Named, IReadOnlySet<string> Split, IReadOnlyList<string> Extended, string Verbatim);
 
 /// <summary>A key that the defaults have: how it is spelled, and what may stand below it.</summary>
-internal sealed class KnownKey
+internal sealed class HoconKey
 {
     private const int LongestName = 100;
     private const int MostTypos = 2;
 
-    private readonly Dictionary<string, KnownKey> _below = new(StringComparer.Ordinal);
-    private readonly KnownKey _root;
-    private readonly KeyRules _rules;
+    private readonly Dictionary<string, HoconKey> _below = new(StringComparer.Ordinal);
+    private readonly HoconKey _root;
+    private readonly HoconKeyRules _rules;
 
     /// <summary>What all keys are below.</summary>
-    public KnownKey(IReadOnlyDictionary<string, object> defaults, KeyRules rules)
+    public HoconKey(IReadOnlyDictionary<string, object> defaults, HoconKeyRules rules)
         : this("", "", defaults, rules, root: null)
     {
     }
 
-    private KnownKey(string name, string path, object value, KeyRules rules, KnownKey? root)
+    private HoconKey(string name, string path, object value, HoconKeyRules rules, HoconKey? root)
     {
         (Name, Path, _rules, _root) = (name, path, rules, root ?? this);
         IsFlag = path != rules.Verbatim && value is "on" or "off" or "true" or "false";
@@ -58,7 +58,7 @@ internal sealed class KnownKey
     public string Name { get; }
 
     /// <summary>The key below this one, however its letters and hyphens are written.</summary>
-    public KnownKey? Find(string name) => _below.GetValueOrDefault(Plain(name));
+    public HoconKey? Find(string name) => _below.GetValueOrDefault(Plain(name));
 
     /// <summary>The name as the defaults have it; one that is not known, or the application's own, as it is.</summary>
     public string Spell(string name) => IsNamed ? name : Find(name)?.Name ?? name;
@@ -91,7 +91,7 @@ internal sealed class KnownKey
     public string Unknown(string name) => $"There is no key {Path}.{name}. The nearest one is {Meant(name)}.";
 
     /// <summary>The key of that path, which is known.</summary>
-    public KnownKey At(string path) => path.Split('.').Aggregate(this, (key, name) => key.Find(name)!);
+    public HoconKey At(string path) => path.Split('.').Aggregate(this, (key, name) => key.Find(name)!);
 
     private string? Nearest(string name, int most) => All()
         .Select(key => (key.Path, Distance: Distance(Plain(key.Name), Plain(name[..Math.Min(name.Length, LongestName)]))))
@@ -127,5 +127,5 @@ internal sealed class KnownKey
         return rows[one.Length, other.Length];
     }
 
-    private IEnumerable<KnownKey> All() => IsNamed ? [] : _below.Values.SelectMany(key => key.All().Prepend(key));
+    private IEnumerable<HoconKey> All() => IsNamed ? [] : _below.Values.SelectMany(key => key.All().Prepend(key));
 }

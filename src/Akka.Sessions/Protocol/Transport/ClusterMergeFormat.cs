@@ -4,13 +4,13 @@ using Google.Protobuf.Collections;
 namespace Akka.Sessions.Transport;
 
 /// <summary>Messages between nodes of different clusters.</summary>
-internal static class ReunionFormat
+internal static class ClusterMergeFormat
 {
-    public static IMessage Write(ClusterCard card)
+    public static IMessage Write(ClusterSummary card)
     {
-        var (application, heir) = CommonFormat.Application(card.Application, card.IsHeir);
+        var (application, heir) = CommonFormat.Application(card.Application, card.UsesFormerSystemName);
         var oldest = card.Oldest is { } member ? CommonFormat.Member(member) : null;
-        return new Wire.Format.ClusterCard
+        return new Wire.Format.ClusterSummary
         {
             Member = CommonFormat.Member(card.Member),
             ContextName = card.ContextName,
@@ -30,9 +30,9 @@ internal static class ReunionFormat
         };
     }
 
-    public static ClusterCard ReadCard(ReadOnlySpan<byte> bytes)
+    public static ClusterSummary ReadCard(ReadOnlySpan<byte> bytes)
     {
-        var card = Parsing.Read(Wire.Format.ClusterCard.Parser, bytes, "card of a cluster");
+        var card = Parsing.Read(Wire.Format.ClusterSummary.Parser, bytes, "card of a cluster");
         return new(CommonFormat.Member(card.Member), WireLimits.Text(card.ContextName, WireLimits.ContextNameLength, "context name"))
         {
             Oldest = (card.Oldest ?? card.GuardedOldest) is { } oldest ? CommonFormat.Member(oldest) : null,
@@ -42,7 +42,7 @@ internal static class ReunionFormat
             IsFixed = card.IsFixed,
             IsQuestion = card.IsQuestion,
             Application = CommonFormat.ReadApplication(card.Application, card.Heir),
-            IsHeir = card.Heir.Length > 0,
+            UsesFormerSystemName = card.Heir.Length > 0,
             IsContextChosen = card.IsContextChosen,
             IsBringing = card.IsBringing,
             IsReady = card.IsReady,

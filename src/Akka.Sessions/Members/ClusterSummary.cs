@@ -6,7 +6,7 @@ namespace Akka.Sessions.Members;
 /// </summary>
 /// <param name="Member">The sender.</param>
 /// <param name="ContextName">The web application whose sessions it holds.</param>
-internal sealed record ClusterCard(MemberId Member, string ContextName) : ISessionMessage
+internal sealed record ClusterSummary(MemberId Member, string ContextName) : ISessionMessage
 {
     /// <inheritdoc cref="Hello.Application"/>
     public string Application { get; init; } = "";
@@ -14,8 +14,8 @@ internal sealed record ClusterCard(MemberId Member, string ContextName) : ISessi
     /// <inheritdoc cref="Hello.IsContextChosen"/>
     public bool IsContextChosen { get; init; }
 
-    /// <inheritdoc cref="SessionSettings.IsHeir"/>
-    public bool IsHeir { get; init; }
+    /// <inheritdoc cref="SessionSettings.UsesFormerSystemName"/>
+    public bool UsesFormerSystemName { get; init; }
 
     /// <summary>The oldest member, which names the cluster; <see langword="null"/> while the sender is in none.</summary>
     public MemberId? Oldest { get; init; }
@@ -51,16 +51,16 @@ internal sealed record ClusterCard(MemberId Member, string ContextName) : ISessi
     public bool IsQuestion { get; init; }
 
     /// <summary>Returns the card of a node that is in no cluster.</summary>
-    public static ClusterCard Of(MemberId self, SessionSettings settings) => new(self, settings.Context)
+    public static ClusterSummary Of(MemberId self, SessionSettings settings) => new(self, settings.Context)
     {
-        Application = settings.Application, IsContextChosen = settings.IsContextChosen, IsHeir = settings.IsHeir,
+        Application = settings.Application, IsContextChosen = settings.IsContextChosen, UsesFormerSystemName = settings.UsesFormerSystemName,
     };
 
     /// <summary>Whether both belong to the same application, and so share their sessions.</summary>
-    public bool IsOfApplicationOf(ClusterCard other) =>
+    public bool IsOfApplicationOf(ClusterSummary other) =>
         ContextName == other.ContextName
-            && !SessionSettings.AreStrangers(
-                (Application, IsContextChosen, IsHeir), (other.Application, other.IsContextChosen, other.IsHeir));
+            && !SessionSettings.AreForeign(
+                (Application, IsContextChosen, UsesFormerSystemName), (other.Application, other.IsContextChosen, other.UsesFormerSystemName));
 }
 
 /// <summary>

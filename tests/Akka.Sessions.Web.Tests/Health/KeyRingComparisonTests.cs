@@ -12,7 +12,7 @@ using Microsoft.Extensions.Options;
 namespace Akka.Sessions.Web.Tests.Health;
 
 /// <summary>Whether nodes share the keys of Data Protection is found out when they meet.</summary>
-public sealed class KeyComparisonTests
+public sealed class KeyRingComparisonTests
 {
     private const string Key = "Data Protection keys";
     private static readonly MemberId Somebody = new("akka.tcp://web@10.0.0.1:4053", 7);

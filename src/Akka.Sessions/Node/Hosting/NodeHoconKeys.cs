@@ -5,7 +5,7 @@ using Akka.Configuration.Hocon;
 namespace Akka.Sessions.Hosting;
 
 /// <summary>The keys that a node's configuration may have: ours and Akka.NET's, read from the defaults.</summary>
-internal static class NodeKeys
+internal static class NodeHoconKeys
 {
     // Keys of other packages of Akka.NET, and of clients of a cluster. They are known, but never suggested for a mistyped key.
     private const string Elsewhere = """
@@ -15,7 +15,7 @@ internal static class NodeKeys
         }
         """;
 
-    private static readonly KeyRules Rules = new(
+    private static readonly HoconKeyRules Rules = new(
         Closed: SessionSettings.Section,
         Named: new HashSet<string>(StringComparer.Ordinal)
         {
@@ -28,9 +28,9 @@ internal static class NodeKeys
         Extended: ["executor", "depends-on"],
         Verbatim: SessionLimits.NameFilterKey);
 
-    private static readonly Lazy<KnownKey> Whole = new(Read);
+    private static readonly Lazy<HoconKey> Whole = new(Read);
 
-    public static KnownKey All => Whole.Value;
+    public static HoconKey All => Whole.Value;
 
     /// <summary>Refuses unknown keys of the sessions in a configuration that does not say where they were typed.</summary>
     /// <exception cref="SessionSettingsException">There is one.</exception>
@@ -39,7 +39,7 @@ internal static class NodeKeys
         if (config.GetValue(SessionSettings.Section) is { } sessions) Check(sessions, All.At(SessionSettings.Section));
     }
 
-    private static void Check(HoconValue value, KnownKey known)
+    private static void Check(HoconValue value, HoconKey known)
     {
         foreach (var (name, below) in value.GetObject()?.Items ?? [])
         {
@@ -48,12 +48,12 @@ internal static class NodeKeys
         }
     }
 
-    private static KnownKey Read()
+    private static HoconKey Read()
     {
         var defaults = new HoconSection(new("defaults"), Known: null);
         Type[] packages =
         [
-            typeof(NodeKeys), typeof(DistributedPubSub), typeof(DistributedData.DistributedData), typeof(Cluster.Cluster),
+            typeof(NodeHoconKeys), typeof(DistributedPubSub), typeof(DistributedData.DistributedData), typeof(Cluster.Cluster),
             typeof(Remote.RemoteActorRefProvider), typeof(Config),
         ];
         foreach (var assembly in packages.Select(type => type.Assembly))

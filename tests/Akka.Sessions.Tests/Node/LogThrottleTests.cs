@@ -2,16 +2,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Tests.Node;
 
-public sealed class RepeatedLinesTests : IDisposable
+public sealed class LogThrottleTests : IDisposable
 {
     private const int Counted = 7;
 
     private readonly FakeTimeProvider _clock = new();
     private readonly WrittenLines _written = new();
-    private readonly RepeatedLines _repeated;
+    private readonly LogThrottle _repeated;
     private readonly ILogger _log;
 
-    public RepeatedLinesTests()
+    public LogThrottleTests()
     {
         _repeated = new(_clock);
         _log = _repeated.Counting(_written, Counted);
@@ -23,7 +23,7 @@ public sealed class RepeatedLinesTests : IDisposable
         for (var minute = 0; minute < 2; minute++)
         {
             for (var request = 1; request <= 100; request++) Write(Counted, $"request {request}");
-            _clock.Advance(RepeatedLines.Interval);
+            _clock.Advance(LogThrottle.Interval);
         }
 
         Assert.Equal(["Warning 7 request 1", CountOf(99, "request 100"), CountOf(100, "request 100")], _written.Lines);
@@ -33,7 +33,7 @@ public sealed class RepeatedLinesTests : IDisposable
     public void After_a_quiet_minute_a_line_is_written_at_once()
     {
         Write(Counted, "first");
-        _clock.Advance(RepeatedLines.Interval);
+        _clock.Advance(LogThrottle.Interval);
         Write(Counted, "second");
 
         Assert.Equal(["Warning 7 first", "Warning 7 second"], _written.Lines);
@@ -62,7 +62,7 @@ public sealed class RepeatedLinesTests : IDisposable
 
     [Fact]
     public void Ever_new_subjects_fill_neither_the_log_nor_the_memory() => Assert.Equal(
-        RepeatedLines.MostSubjects + 1,
+        LogThrottle.MostSubjects + 1,
         Enumerable.Range(0, 5000).Count(subject => _repeated.IsFirst(subject, new(_written, LogLevel.Warning, Counted, ""))));
 
     public void Dispose() => _repeated.Dispose();

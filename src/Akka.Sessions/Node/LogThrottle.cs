@@ -6,7 +6,7 @@ namespace Akka.Sessions.Node;
 /// Keeps a log short while one fault hits every request. The first line about a subject is written at once. Further lines are counted, and
 /// one line a minute says how many there were. Any thread may use it.
 /// </summary>
-internal sealed class RepeatedLines : IDisposable
+internal sealed class LogThrottle : IDisposable
 {
     public const int MostSubjects = 1000;
 
@@ -19,7 +19,7 @@ internal sealed class RepeatedLines : IDisposable
     private readonly Dictionary<object, Repeats> _subjects = [];
     private readonly ITimer _timer;
 
-    public RepeatedLines(TimeProvider clock) => _timer = clock.CreateTimer(_ => WriteCounts(), state: null, Interval, Interval);
+    public LogThrottle(TimeProvider clock) => _timer = clock.CreateTimer(_ => WriteCounts(), state: null, Interval, Interval);
 
     /// <summary>Returns a logger that counts the repeats of these events, and writes all other events as they come.</summary>
     public ILogger Counting(ILogger log, params int[] events) => new CountingLogger(this, log, events);
@@ -59,7 +59,7 @@ internal sealed class RepeatedLines : IDisposable
 
     private readonly record struct Repeats(int Count, LogLine Last);
 
-    private sealed class CountingLogger(RepeatedLines lines, ILogger log, int[] events) : ILogger
+    private sealed class CountingLogger(LogThrottle lines, ILogger log, int[] events) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => log.BeginScope(state);

@@ -8,14 +8,14 @@ namespace Akka.Sessions.Hosting;
 /// <summary>
 /// Finds this node and the others by the application's list: before the node starts, and again while it runs, since names get other addresses.
 /// </summary>
-internal sealed class ListedPlaces
+internal sealed class NodeListResolver
 {
     // A new container is known to the network when those that have asked before forget the answer.
     private static readonly TimeSpan ResolveTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly IReadOnlyList<NodeAddress> _list;
-    private readonly TypedAddress _said;
+    private readonly ConfiguredAddress _said;
     private readonly Config _typed;
     private readonly string _system;
     private readonly string _scheme;
@@ -32,7 +32,7 @@ internal sealed class ListedPlaces
     /// <param name="machine">Returns the machine on which this process runs, with the addresses that it has now.</param>
     /// <param name="clock">Measures how long names take.</param>
     /// <exception cref="SessionSettingsException">The list can't be read.</exception>
-    public ListedPlaces(string nodes, Config typed, string system, Func<ThisMachine> machine, TimeProvider clock)
+    public NodeListResolver(string nodes, Config typed, string system, Func<ThisMachine> machine, TimeProvider clock)
     {
         (_clock, _names) = (clock, new(clock));
         (_said, _typed, _system, _machine) = (new(typed), typed, system, machine);
@@ -59,7 +59,7 @@ internal sealed class ListedPlaces
     /// may still lead to this machine.
     /// </summary>
     /// <exception cref="SessionSettingsException">The list does not name this machine. The message says what to do.</exception>
-    public async Task<IReadOnlyList<NodePlace>> WaitAsync(ILogger log, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<NodeEndpoint>> WaitAsync(ILogger log, CancellationToken cancellationToken)
     {
         var begun = _clock.GetTimestamp();
         for (var isFirst = true; ; isFirst = false)
@@ -80,7 +80,7 @@ internal sealed class ListedPlaces
     }
 
     /// <summary>Returns the places that this node could take now; none if the list does not lead to this machine.</summary>
-    public async Task<IReadOnlyList<NodePlace>> FindAsync() => PlacesIn(await Machine().FindAsync(_list, _said.Family));
+    public async Task<IReadOnlyList<NodeEndpoint>> FindAsync() => PlacesIn(await Machine().FindAsync(_list, _said.Family));
 
     /// <summary>Finds the nodes again for a running one.</summary>
     /// <param name="self">The address of the running node.</param>
@@ -88,7 +88,7 @@ internal sealed class ListedPlaces
     /// Its place, which is elsewhere if the machine has got another address, if more nodes have come behind the name that is this node's
     /// address, or if the names need another family of addresses. Null if the list does not lead here now.
     /// </returns>
-    public async Task<NodePlace?> FindAgainAsync(Address self)
+    public async Task<NodeEndpoint?> FindAgainAsync(Address self)
     {
         var machine = Machine();
         var found = await machine.FindAsync(_list, _said.Family);
@@ -106,17 +106,17 @@ internal sealed class ListedPlaces
     }
 
     /// <summary>Returns the whole configuration of a node that starts at this place.</summary>
-    public Config Complete(NodePlace place)
+    public Config Complete(NodeEndpoint place)
     {
         _usesVersion6 = place.NeedsVersion6;
         return NodeConfig.Complete(_typed, place);
     }
 
-    private static IReadOnlyList<NodePlace> Checked(IReadOnlyList<NodePlace> places) => places[0].Nodes is { Count: > NodeList.MostNodes } nodes
+    private static IReadOnlyList<NodeEndpoint> Checked(IReadOnlyList<NodeEndpoint> places) => places[0].Nodes is { Count: > NodeList.MostNodes } nodes
         ? throw new SessionSettingsException($"The names in {nameof(SessionsOptions.Nodes)} lead to {nodes.Count} addresses; at most {NodeList.MostNodes}.")
         : places;
 
-    private IReadOnlyList<NodePlace> PlacesIn(FoundNodes found)
+    private IReadOnlyList<NodeEndpoint> PlacesIn(FoundNodes found)
     {
         // Files for several nodes on one machine have its address, and port 0 for any free port. The list has their ports.
         var here = found.Own.Where(own => _said.Host is null || own.Address.Host.Equals(_said.Host, StringComparison.OrdinalIgnoreCase)).ToArray();
@@ -146,18 +146,18 @@ internal sealed class ListedPlaces
         return isFound ? silence.TrimEnd() : silence + await Machine().ExplainAbsenceAsync(_list);
     }
 
-    private NodePlace PlaceOf(NodeAddress self, FoundNodes found, string address)
+    private NodeEndpoint PlaceOf(NodeAddress self, FoundNodes found, string address)
     {
         var nodes = found.SeenFrom(self);
         string[] addresses = [.. nodes.Select(node => $"{_scheme}://{_system}@{node}")];
         // Whoever starts on the same machine answers soon, or not at all.
-        var timeout = nodes.All(node => TypedAddress.IsLoopback(node.Host)) ? "akka.cluster.seed-node-timeout = 2 s\n" : "";
+        var timeout = nodes.All(node => ConfiguredAddress.IsLoopback(node.Host)) ? "akka.cluster.seed-node-timeout = 2 s\n" : "";
         var family = found.NeedsVersion6 ? $"{SystemRequirements.Version6Key} = on\n" : "";
         return new(_system, timeout + family + NodeConfig.OfSeveral)
         {
             NeedsVersion6 = found.NeedsVersion6,
             Address = address,
-            MayGrow = MayChange && nodes.All(node => node == self) && !TypedAddress.IsLoopback(self.Host),
+            MayGrow = MayChange && nodes.All(node => node == self) && !ConfiguredAddress.IsLoopback(self.Host),
             Seeds = IsOverridden ? null : addresses,
             Nodes = IsOverridden ? null : addresses,
         };

@@ -3,7 +3,7 @@ using Akka.Sessions.Simulation.World;
 namespace Akka.Sessions.Simulation.Play;
 
 /// <summary>A node that is stopped in good order, as the host does it: no new work, everything handed over, out of the cluster.</summary>
-internal sealed class Departure(SimulatedWorld world, SimulatedNode node, SimulatedMember life)
+internal sealed class GracefulShutdown(SimulatedWorld world, SimulatedNode node, SimulatedMember life)
 {
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

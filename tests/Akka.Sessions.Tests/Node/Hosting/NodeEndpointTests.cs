@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting.Internal;
 namespace Akka.Sessions.Tests.Hosting;
 
 /// <summary>What follows from a list of nodes where HOCON says a part of it.</summary>
-public sealed class NodePlaceTests
+public sealed class NodeEndpointTests
 {
     private const string Transport = "akka.remote.dot-netty.tcp";
 
@@ -75,12 +75,12 @@ public sealed class NodePlaceTests
         return places.Complete((await places.FindAsync()).Single());
     }
 
-    private static ListedPlaces PlacesIn(string nodes, SessionsOptions options)
+    private static NodeListResolver PlacesIn(string nodes, SessionsOptions options)
     {
         options.Nodes = nodes;
         var machine = new ThisMachine("shop-1", new HashSet<IPAddress> { IPAddress.Parse("10.0.0.1") }, _ => Task.FromResult<IPAddress[]>([]));
         var typed = NodeConfig.Typed(options, AppContext.BaseDirectory, configuration: null, warn: null);
-        var name = NodePlace.SystemNameOf(options, new HostingEnvironment { ApplicationName = "Shop", EnvironmentName = "Production" });
-        return new ListedPlaces(nodes, typed, name, () => machine, new FakeTimeProvider());
+        var name = NodeEndpoint.SystemNameOf(options, new HostingEnvironment { ApplicationName = "Shop", EnvironmentName = "Production" });
+        return new NodeListResolver(nodes, typed, name, () => machine, new FakeTimeProvider());
     }
 }
