@@ -24,7 +24,7 @@ public sealed class CopiesListTests
             Assert.Equal(("ann", new AttributeSize("cart", 1)), (shown?.Session.Principal, shown?.Attributes[0]));
         }
 
-        Assert.Equal(Sessions, cluster.Running.Sum(node => ShareOf.Board(node.Sessions.Board)));
+        Assert.Equal(Sessions, cluster.Running.Sum(node => ShareOf.Shared(node.Sessions.Shared)));
     }
 
     [Fact]
@@ -76,9 +76,9 @@ public sealed class CopiesListTests
         await Eventually.HoldsAsync(
             "each has only its own buckets",
             () => cluster.Running.All(node =>
-                node.Sessions.Board is
+                node.Sessions.Shared is
                 {
-                    Standing: { Placement.IsEverywhere: false, HasAllCopies: true }, Sessions.Buckets.IsAnyLeaving: false,
+                    MemberState: { Placement.IsEverywhere: false, HasAllCopies: true }, Sessions.Buckets.IsAnyLeaving: false,
                 }));
         var hashes = new List<string>();
         for (var at = 0; at < Sessions; at++)

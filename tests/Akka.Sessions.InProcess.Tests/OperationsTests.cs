@@ -143,7 +143,7 @@ public sealed class OperationsTests
         var id = await CreateAsync(cluster[0], "ann");
         await using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
         var factory = services.GetRequiredService<IMeterFactory>();
-        var meter = new SessionMeter(factory, () => cluster[0].Sessions.Board);
+        var meter = new SessionMeter(factory, () => cluster[0].Sessions.Shared);
         var seen = new List<(string Name, long Value, string Tags)>();
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, l) =>
@@ -159,7 +159,7 @@ public sealed class OperationsTests
 
         Assert.Contains(("akka.sessions.active", 1L, ""), seen);
         Assert.Contains(seen, m => m.Name == "akka.sessions.share");
-        Assert.Equal(1, cluster.Running.Sum(node => ShareOf.Board(node.Sessions.Board)));
+        Assert.Equal(1, cluster.Running.Sum(node => ShareOf.Shared(node.Sessions.Shared)));
         Assert.Contains(("akka.sessions.created", 1L, ""), seen);
         Assert.Contains(seen, m => m.Name == "akka.sessions.messages" && m.Tags == "all ReplicationBatch transmit" && m.Value > 0);
         Assert.Contains(seen, m => m.Name == "akka.sessions.peer.behind" && m.Tags == cluster[1].Id.Address);

@@ -15,7 +15,7 @@ public sealed class RepairTests
 
         var id = await cluster[0].CreateAsync("cart/apple", "3", CommitLevel.None);
 
-        await Eventually.HoldsAsync("the session on the deaf node", () => cluster[1].Sessions.Board.Sessions.TryGet(id, out _));
+        await Eventually.HoldsAsync("the session on the deaf node", () => cluster[1].Sessions.Shared.Sessions.TryGet(id, out _));
         await cluster[1].SeesAsync(id, "cart/apple", "3");
     }
 
@@ -42,7 +42,7 @@ public sealed class RepairTests
         var id = await cluster[0].CreateAsync("cart/apple", "3", CommitLevel.One);
         await (isDowned ? cluster.CrashAsync(0) : cluster.VanishAsync(0));
 
-        await Eventually.HoldsAsync("the session on the deaf node", () => cluster[2].Sessions.Board.Sessions.TryGet(id, out _));
+        await Eventually.HoldsAsync("the session on the deaf node", () => cluster[2].Sessions.Shared.Sessions.TryGet(id, out _));
         await cluster[2].SeesAsync(id, "cart/apple", "3");
     }
 
@@ -99,8 +99,8 @@ public sealed class RepairTests
         cluster[0].MergeUnheard(both, "more", "here");
 
         // Not by asking for them: an id that is not here would be looked for.
-        await Eventually.HoldsAsync("the session of one on the other", () => cluster[1].Sessions.Board.Sessions.TryGet(first, out _));
-        await Eventually.HoldsAsync("the session of the other on the one", () => cluster[0].Sessions.Board.Sessions.TryGet(second, out _));
+        await Eventually.HoldsAsync("the session of one on the other", () => cluster[1].Sessions.Shared.Sessions.TryGet(first, out _));
+        await Eventually.HoldsAsync("the session of the other on the one", () => cluster[0].Sessions.Shared.Sessions.TryGet(second, out _));
         await cluster[1].SeesAsync(first, "only", "here");
         await cluster[0].SeesAsync(second, "only", "there");
         await cluster[1].SeesAsync(both, "more", "here");

@@ -13,13 +13,13 @@ internal static class Whereabouts
         app.MapGet("/here", static (HttpRequest request, ISessionManager manager) =>
         {
             var isHere = SessionId.TryParse(request.Cookies[AkkaSessionsOptions.DefaultCookieName], out var id)
-                && BoardOf(manager).Sessions.TryGet(id, out _);
+                && SharedStateOf(manager).Sessions.TryGet(id, out _);
             return isHere ? "1" : "0";
         }).WithoutSession();
-        app.MapGet("/moved", static (ISessionManager manager) => BoardOf(manager).Counters.Traffic.Counts
+        app.MapGet("/moved", static (ISessionManager manager) => SharedStateOf(manager).Counters.Traffic.Counts
             .Where(count => count.Kind is nameof(DigestContent) or nameof(DigestAnswer)).Sum(count => count.BytesReceived)
             .ToString(CultureInfo.InvariantCulture)).WithoutSession();
     }
 
-    private static ManagerBoard BoardOf(ISessionManager manager) => ((SessionManager)manager).Current!.Board;
+    private static SharedNodeState SharedStateOf(ISessionManager manager) => ((SessionManager)manager).Current!.Shared;
 }

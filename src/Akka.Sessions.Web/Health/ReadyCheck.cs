@@ -1,4 +1,4 @@
-using Akka.Sessions.Board;
+using Akka.Sessions.SharedState;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Sessions.Web.Health;
@@ -65,7 +65,7 @@ internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) :
     {
         if (!status.IsAlive) yield return "the actor system has ended or was removed from its cluster";
         if (status.IsDraining) yield return "the node is drained or being stopped";
-        var missing = Standing.MissingOf(
+        var missing = MemberState.MissingOf(
             status.IsUp, status.IsTransferred, status.IsLinked, status.Awaited, status.TransferSharesIn, status.TransferShares);
         foreach (var reason in missing) yield return reason;
     }

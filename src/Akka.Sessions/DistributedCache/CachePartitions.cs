@@ -20,13 +20,13 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
     public SessionNode? Node => manager.Current;
 
     /// <summary>No member has entries that are not here.</summary>
-    public bool HasAll => Node?.Board.Standing is { IsReady: true, View: var view } && view.ReachableOthers.Length == view.Others.Length;
+    public bool HasAll => Node?.Shared.MemberState is { IsReady: true, View: var view } && view.ReachableOthers.Length == view.Others.Length;
 
     /// <summary>Every node has all partitions.</summary>
-    public bool AreEverywhere => Node is not { Board.Standing.Placement.IsEverywhere: false };
+    public bool AreEverywhere => Node is not { Shared.MemberState.Placement.IsEverywhere: false };
 
     /// <summary>All entries of the partition are here.</summary>
-    public bool IsHere(int partition) => Node is { } node && PartitionAccess.IsWhole(partition, node.Board.Sessions.Buckets);
+    public bool IsHere(int partition) => Node is { } node && PartitionAccess.IsWhole(partition, node.Shared.Sessions.Buckets);
 
     /// <summary>What is on a partition here and now.</summary>
     public AttributeSet At(int partition) => StateOf(partition).Attributes;
@@ -72,7 +72,7 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
             if (node is null) throw new InvalidOperationException("The host has not started yet.");
             node.ThrowIfStopped();
             var (commit, began) = (new PendingCommit(level, reachableOnly: true), clock.GetTimestamp());
-            if (node.Board.Standing.Placement.IsEverywhere || IsHere(partition)) Commit(node, partition, changes, commit);
+            if (node.Shared.MemberState.Placement.IsEverywhere || IsHere(partition)) Commit(node, partition, changes, commit);
             else await CommitElsewhereAsync(node, partition, changes, commit, began, cancellationToken).ConfigureAwait(false);
             await commit.Task.WaitAsync(LeftOf(node, began), node.Clock, cancellationToken).ConfigureAwait(false);
             return true;
@@ -102,12 +102,12 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
     }
 
     private SessionState StateOf(int partition) =>
-        Node is { } node && node.Board.Sessions.TryGet(CacheKey.IdOf(partition), out var handle) ? handle.State : SessionState.Empty;
+        Node is { } node && node.Shared.Sessions.TryGet(CacheKey.IdOf(partition), out var handle) ? handle.State : SessionState.Empty;
 
     private static void Commit(SessionNode node, int partition, IReadOnlyDictionary<string, byte[]?> changes, PendingCommit commit)
     {
         var id = CacheKey.IdOf(partition);
-        var isThere = node.Board.Sessions.TryGet(id, out var handle) && handle.State.IdleTimeout is not null;
+        var isThere = node.Shared.Sessions.TryGet(id, out var handle) && handle.State.IdleTimeout is not null;
         node.Ask(handle, new CommitRequest(id, ChangesOf(changes, isThere, node), commit));
     }
 
@@ -120,7 +120,7 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
         CancellationToken cancellationToken)
     {
         // A node that has not joined yet has nobody to ask.
-        var there = node.Board.Standing.IsTransferred
+        var there = node.Shared.MemberState.IsTransferred
             ? await SearchAsync(new(partition, ""), () => LeftOf(node, began), cancellationToken).ConfigureAwait(false)
             : null;
         new RemotePartitions(node).Write(

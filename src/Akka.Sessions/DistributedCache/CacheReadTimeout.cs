@@ -13,7 +13,7 @@ internal sealed class CacheReadTimeout(TimeProvider clock)
     /// <param name="began">When the read began, as a timestamp of the clock.</param>
     public (TimeSpan Left, string Reason) Left(SessionNode? node, long began)
     {
-        if (node is { Board.Standing.IsTransferred: true, Settings.Lookup.Limits.Timeout: var timeout })
+        if (node is { Shared.MemberState.IsTransferred: true, Settings.Lookup.Limits.Timeout: var timeout })
         {
             return (timeout - clock.GetElapsedTime(began),
                 $"No node that holds this entry of the distributed cache has answered within {timeout} (akka.sessions.lookup.timeout).");

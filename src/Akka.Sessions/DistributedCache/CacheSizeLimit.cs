@@ -16,7 +16,7 @@ internal sealed class CacheSizeLimit
     /// <param name="bytes">What they take now.</param>
     /// <param name="room">Of this node and the others.</param>
     /// <param name="percent">From which part of the memory on new sessions are refused; <see langword="null"/> for never.</param>
-    public long For(long most, long bytes, MemoryRoom room, int? percent)
+    public long For(long most, long bytes, MemoryBudget room, int? percent)
     {
         var (needed, limit) = (room.Use.Needed, room.Use.Limit);
         if ((needed, room.Everywhere) != _seen)

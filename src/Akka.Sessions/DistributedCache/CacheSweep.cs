@@ -32,7 +32,7 @@ internal sealed class CacheSweep(CachePartitions partitions, CacheAccessTimes us
         if (partitions.Node is not { } node) return;
         var bytes = 0L;
         for (var partition = 0; partition < CacheKey.Partitions; partition++) bytes += BytesOf(partitions.At(partition));
-        var (settings, room) = (node.Settings, node.Board.Sessions.Room);
+        var (settings, room) = (node.Settings, node.Shared.Sessions.Room);
         Volatile.Write(ref _bound, _room.For(settings.DistributedCacheSize, bytes, room, settings.MaxMemory));
         // A node that was cut off has not heard what the others used meanwhile. What it removes is gone for them, too.
         _looks = partitions.HasAll ? _looks + 1 : 0;

@@ -19,7 +19,7 @@ internal sealed class RemotePartitions(SessionNode node)
     public async Task<SessionState?> FindAsync(CacheKey key, TimeSpan limit, CancellationToken cancellationToken)
     {
         // If every node has all partitions, this one is still getting them.
-        if (node.IsStopped || node.Board.Standing.Placement.IsEverywhere) return null;
+        if (node.IsStopped || node.Shared.MemberState.Placement.IsEverywhere) return null;
         var (first, others) = MembersFor(key.Partition);
         using var time = new CancellationTokenSource(limit, node.Clock);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(time.Token, cancellationToken);
@@ -56,7 +56,7 @@ internal sealed class RemotePartitions(SessionNode node)
     public void Write(int partition, SessionState there, SessionChanges changes, PendingCommit commit)
     {
         var written = SessionState.Empty.After(there.HighestStamp).Write(changes, node.Clock.GetUtcNow(), node.Self.Incarnation).Delta;
-        SessionLimits.CheckMemory(node.Board.Sessions.Room.Everywhere is Room.None, AttributeSet.Empty, written.Attributes);
+        SessionLimits.CheckMemory(node.Shared.Sessions.Room.Everywhere is Room.None, AttributeSet.Empty, written.Attributes);
         node.Actor.Tell(new PartitionWritten(new(CacheKey.IdOf(partition), written), commit), ActorRefs.NoSender);
     }
 
@@ -83,13 +83,13 @@ internal sealed class RemotePartitions(SessionNode node)
             // The time is over.
         }
 
-        return node.Board.Standing is { IsTransferred: true, View.Others: { Length: > 0 } all } && all.Length == answered ? found : null;
+        return node.Shared.MemberState is { IsTransferred: true, View.Others: { Length: > 0 } all } && all.Length == answered ? found : null;
     }
 
     // Each member begins with another of those that hold the partition, so that they share the questions.
     private (MemberId? First, IEnumerable<MemberId> Others) MembersFor(int partition)
     {
-        var (view, placement) = (node.Board.Standing.View, node.Board.Standing.Placement);
+        var (view, placement) = (node.Shared.MemberState.View, node.Shared.MemberState.Placement);
         var reachable = view.ReachableOthers.Select(member => member.Id).ToArray();
         var holders = placement.HoldersOf(Buckets.Of(CacheKey.IdOf(partition))).Where(reachable.Contains).ToArray();
         MemberId? first = holders.Length == 0 ? null : holders[(uint)node.Self.Incarnation % (uint)holders.Length];
@@ -97,7 +97,7 @@ internal sealed class RemotePartitions(SessionNode node)
     }
 
     private SessionState PartHere(CacheKey key) =>
-        node.Board.Sessions.TryGet(CacheKey.IdOf(key.Partition), out var partition) ? key.PartOf(partition.State) : SessionState.Empty;
+        node.Shared.Sessions.TryGet(CacheKey.IdOf(key.Partition), out var partition) ? key.PartOf(partition.State) : SessionState.Empty;
 
     private TaskCompletionSource<PartitionSlice> Ask(MemberId member, CacheKey key)
     {

@@ -87,13 +87,13 @@ internal sealed class ClusterMembers(UniqueAddress self, string role)
             ? new(IdOf(member.UniqueAddress), standing, IsReachable(member.UniqueAddress))
             : null;
 
-    private MemberStanding? StandingOf(Member member) => member.Status switch
+    private MemberPhase? StandingOf(Member member) => member.Status switch
     {
-        MemberStatus.Up when MustSeeAll && member.UniqueAddress.Equals(self) => MemberStanding.Joining,
-        MemberStatus.Joining => MemberStanding.Joining,
-        MemberStatus.WeaklyUp => MemberStanding.WeaklyUp,
-        MemberStatus.Up => MemberStanding.Up,
-        MemberStatus.Leaving => MemberStanding.Leaving,
+        MemberStatus.Up when MustSeeAll && member.UniqueAddress.Equals(self) => MemberPhase.Joining,
+        MemberStatus.Joining => MemberPhase.Joining,
+        MemberStatus.WeaklyUp => MemberPhase.WeaklyUp,
+        MemberStatus.Up => MemberPhase.Up,
+        MemberStatus.Leaving => MemberPhase.Leaving,
         _ => null,
     };
 }

@@ -1,7 +1,7 @@
 namespace Akka.Sessions.Members;
 
 /// <summary>Drains or resumes another member at a person's request. The members' notes say which of them are drained.</summary>
-internal sealed class Drains(ManagerSurroundings node, IManagerPort port, MemberNotes notes)
+internal sealed class Drains(ManagerContext node, IManagerPort port, MemberNotes notes)
 {
     /// <param name="request">Made on this node.</param>
     /// <param name="isThere">Whether the member can be reached.</param>
@@ -22,6 +22,6 @@ internal sealed class Drains(ManagerSurroundings node, IManagerPort port, Member
         }
 
         node.Log.DrainOrdered(order.Member, order.Drain ? "drain" : "resume");
-        node.Board.DrainOrdered(order.Drain);
+        node.Shared.DrainOrdered(order.Drain);
     }
 }

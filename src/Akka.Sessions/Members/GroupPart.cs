@@ -26,22 +26,22 @@ internal interface IHolders
 }
 
 /// <summary>What every part of a group works with.</summary>
-internal sealed record GroupSurroundings(ManagerSurroundings Node, IManagerPort Port, IHolders Holders);
+internal sealed record GroupContext(ManagerContext Node, IManagerPort Port, IHolders Holders);
 
 /// <summary>
 /// Does one job for a group of sessions, and keeps the state for it. It never asks the cluster for its members, but uses the group's view.
 /// </summary>
-internal abstract class GroupPart(GroupSurroundings group)
+internal abstract class GroupPart(GroupContext group)
 {
     protected MemberId Self => group.Node.Self;
 
     protected SessionSettings Settings => group.Node.Settings;
 
-    protected ManagerBoard Board => group.Node.Board;
+    protected SharedNodeState Shared => group.Node.Shared;
 
-    protected SessionHandles Sessions => group.Node.Board.Sessions;
+    protected SessionHandles Sessions => group.Node.Shared.Sessions;
 
-    protected SessionCounters Counters => group.Node.Board.Counters;
+    protected SessionCounters Counters => group.Node.Shared.Counters;
 
     protected ILogger Log => group.Node.Log;
 
@@ -53,7 +53,7 @@ internal abstract class GroupPart(GroupSurroundings group)
 
     protected Placement Placement => group.Holders.Placement;
 
-    /// <inheritdoc cref="ManagerSurroundings.Now"/>
+    /// <inheritdoc cref="ManagerContext.Now"/>
     protected DateTimeOffset Now => group.Node.Now;
 
     protected Moment Moment => group.Node.Moment;

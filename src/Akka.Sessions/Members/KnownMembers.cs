@@ -6,49 +6,49 @@ namespace Akka.Sessions.Members;
 /// </summary>
 internal sealed class KnownMembers : IHolders
 {
-    private readonly ManagerSurroundings _node;
+    private readonly ManagerContext _node;
     private readonly Membership _membership;
-    private readonly Agreement _agreement;
-    private readonly Greetings _greetings;
+    private readonly SettingsComparison _comparison;
+    private readonly Handshakes _handshakes;
     private readonly Links _links;
     private readonly MemberNotes _notes;
     private readonly Drains _drains;
-    private readonly Placing _placing;
+    private readonly PlacementPolicy _placementPolicy;
 
-    public KnownMembers(ManagerSurroundings node, IManagerPort port)
+    public KnownMembers(ManagerContext node, IManagerPort port)
     {
         _node = node;
-        View = node.Board.Standing.View;
+        View = node.Shared.MemberState.View;
         _membership = new(node);
-        _agreement = new(node);
-        _greetings = new(node, port, _agreement);
+        _comparison = new(node);
+        _handshakes = new(node, port, _comparison);
         _links = new(node, port);
         _notes = new(node, port);
         _drains = new(node, port, _notes);
-        _placing = new(node, _notes);
-        Trust = new(node);
+        _placementPolicy = new(node, _notes);
+        SenderValidator = new(node);
     }
 
     /// <summary>The members that take part, as this one sees them.</summary>
     public View View { get; private set; }
 
-    public Placement Placement => _placing.Current;
+    public Placement Placement => _placementPolicy.Current;
 
-    public bool IsPlacementSettled => _placing.IsSettled(View);
+    public bool IsPlacementSettled => _placementPolicy.IsSettled(View);
 
-    public Trust Trust { get; }
+    public SenderValidator SenderValidator { get; }
 
-    public bool IsUp => View.TryFind(_node.Self, out var self) && self.Standing is MemberStanding.Up;
+    public bool IsUp => View.TryFind(_node.Self, out var self) && self.Phase is MemberPhase.Up;
 
     /// <summary>No other member has been up for longer.</summary>
     public bool IsOldest => _membership.Current.IsOldest;
 
     /// <summary>Settings that another member has differently. It is the same list until something changes.</summary>
-    public IReadOnlyList<SettingDifference> Differences => _agreement.Differences;
+    public IReadOnlyList<SettingDifference> Differences => _comparison.Differences;
 
-    public bool IsMet(MemberId member) => _greetings.IsMet(member);
+    public bool IsMet(MemberId member) => _handshakes.IsMet(member);
 
-    public bool IsSilent(MemberId member) => _greetings.IsSilent(member);
+    public bool IsSilent(MemberId member) => _handshakes.IsSilent(member);
 
     public bool ReceivesOurBatches(MemberId member) => _links.Reaches(member);
 
@@ -60,14 +60,14 @@ internal sealed class KnownMembers : IHolders
     /// <summary>Whether this member is linked with all others, and not cut off from them.</summary>
     /// <param name="holders">How many others have all sessions.</param>
     public bool IsLinked(int holders) =>
-        _links.IsLinkedWithAll(View, IsUp, holders, isAnyHeard: View.Others.Any(member => _greetings.IsHeard(member.Id)));
+        _links.IsLinkedWithAll(View, IsUp, holders, isAnyHeard: View.Others.Any(member => _handshakes.IsHeard(member.Id)));
 
     /// <summary>Returns the members that were met since the last call.</summary>
-    public IReadOnlyList<MemberId> TakeMet() => _greetings.TakeMet();
+    public IReadOnlyList<MemberId> TakeMet() => _handshakes.TakeMet();
 
     /// <summary>Whether to accept a message. Members that have not greeted each other accept nothing but greetings.</summary>
     public bool Accepts(ISessionMessage message, MemberId? from) =>
-        Trust.Believes(message, from, View) && (message is Hello or Welcome or HelloRefused or not IMemberMessage || IsMet(((IMemberMessage)message).Member));
+        SenderValidator.Believes(message, from, View) && (message is Hello or Welcome or HelloRefused or not IMemberMessage || IsMet(((IMemberMessage)message).Member));
 
     /// <summary>Takes a message. Returns false if it is not about members.</summary>
     public bool Receive(object message)
@@ -75,21 +75,21 @@ internal sealed class KnownMembers : IHolders
         switch (message)
         {
             case MembersChanged members: _membership.OnChanged(members); break;
-            case ConnectionLost lost: _greetings.OnConnectionLost(lost.Member, View); break;
+            case ConnectionLost lost: _handshakes.OnConnectionLost(lost.Member, View); break;
             case Hello hello when View.Contains(hello.Member) && hello.Member != _node.Self: OnHello(hello); break;
             case Welcome welcome when View.Contains(welcome.Member): OnWelcome(welcome); break;
-            case HelloRefused refusal when View.Contains(refusal.Member): _greetings.OnRefused(refusal); break;
+            case HelloRefused refusal when View.Contains(refusal.Member): _handshakes.OnRefused(refusal); break;
             // Sent by a member that is not in our view yet. It greets again, and by then the cluster has told us of it.
             case Hello or Welcome or HelloRefused: break;
             case Probe probe: _links.OnProbe(probe); break;
             case ProbeAck ack: _links.OnAck(ack); break;
             case Signal.Subscribed: _links.IsSubscribed = true; break;
             case NotesChanged notes: _notes.OnChanged(notes); break;
-            case KeysDiffer found: _agreement.OnKeysDiffer(found); break;
+            case KeysDiffer found: _comparison.OnKeysDiffer(found); break;
             case DrainOrder order: _drains.OnOrder(order, View.ReachableOthers.Where(member => IsMet(member.Id))); break;
             case DrainOrderRequest request: _drains.OnRequest(request, CanBeTold(request.Member)); break;
             // Cards are for the actor that unites clusters, not for the manager.
-            case ClusterSummary: _node.Board.Counters.Count(Figure.RefusedMessages); break;
+            case ClusterSummary: _node.Shared.Counters.Count(NodeMetric.RefusedMessages); break;
             default: return false;
         }
 
@@ -99,11 +99,11 @@ internal sealed class KnownMembers : IHolders
 
     public void OnTime()
     {
-        Trust.OnTime();
+        SenderValidator.OnTime();
         _membership.OnTime();
-        _greetings.OnTime(View);
-        if (_links.OnTime(View)) _greetings.GreetAnew(View);
-        _notes.OnTime(IsUp, _agreement.Ours, View);
+        _handshakes.OnTime(View);
+        if (_links.OnTime(View)) _handshakes.GreetAnew(View);
+        _notes.OnTime(IsUp, _comparison.Ours, View);
         Renew();
     }
 
@@ -111,12 +111,12 @@ internal sealed class KnownMembers : IHolders
 
     private void OnHello(Hello hello)
     {
-        if (_greetings.OnHello(hello)) _links.OnAnswer();
+        if (_handshakes.OnHello(hello)) _links.OnAnswer();
     }
 
     private void OnWelcome(Welcome welcome)
     {
-        _greetings.OnWelcome(welcome);
+        _handshakes.OnWelcome(welcome);
         _links.OnAnswer();
     }
 
@@ -125,24 +125,24 @@ internal sealed class KnownMembers : IHolders
     /// </summary>
     public void Renew()
     {
-        var (before, now) = (View, new View(_node.Self, _membership.Current.Members.Select(_greetings.Judge), _membership.IsOut));
+        var (before, now) = (View, new View(_node.Self, _membership.Current.Members.Select(_handshakes.Judge), _membership.IsOut));
         if (!now.Members.SequenceEqual(before.Members) || now.IsOut != before.IsOut)
         {
             View = now;
             _node.Log.ViewChanged(now.Members.Length, now.Members.Count(member => !member.IsReachable));
             foreach (var gone in before.Members.Where(member => !now.Contains(member.Id))) Forget(gone.Id);
             _links.OnView(now);
-            _greetings.Greet(now);
+            _handshakes.Greet(now);
         }
 
-        _placing.Update(now);
-        _agreement.Compare(now.Others.Where(member => IsMet(member.Id)).Select(member => _notes.Of(member.Id)).OfType<MemberNote>());
+        _placementPolicy.Update(now);
+        _comparison.Compare(now.Others.Where(member => IsMet(member.Id)).Select(member => _notes.Of(member.Id)).OfType<MemberNote>());
     }
 
     private void Forget(MemberId gone)
     {
-        _greetings.Forget(gone);
+        _handshakes.Forget(gone);
         _notes.Forget(gone, IsOldest);
-        _agreement.Forget(gone);
+        _comparison.Forget(gone);
     }
 }

@@ -4,7 +4,7 @@ namespace Akka.Sessions.Members;
 /// Whether published messages reach every member, and theirs reach this one: Distributed Pub/Sub learns of a member later than the cluster
 /// does. Also notices when this member is cut off from all others.
 /// </summary>
-internal sealed class Links(ManagerSurroundings node, IManagerPort port)
+internal sealed class Links(ManagerContext node, IManagerPort port)
 {
     private readonly LinkProbe _probe = new(node.Self, node.NextRandom());
     private readonly Isolation _isolation = new();
@@ -89,7 +89,7 @@ internal sealed class LinkProbe(MemberId self, long nonce)
     /// <summary>
     /// Whether linked with every reachable member, except those that are leaving: they no longer receive what is published.
     /// </summary>
-    public bool IsLinked(View view) => view.ReachableOthers.All(m => m.Standing is MemberStanding.Leaving || IsLinkedWith(m.Id));
+    public bool IsLinked(View view) => view.ReachableOthers.All(m => m.Phase is MemberPhase.Leaving || IsLinkedWith(m.Id));
 
     /// <summary>Forgets members that left. Their next incarnation proves its link anew.</summary>
     public void OnView(View view)

@@ -34,7 +34,7 @@ internal sealed record MemberNote(MemberId Member, bool IsDrained)
     /// <summary>A probe encrypted with the shared keys; empty if there are no such keys.</summary>
     public byte[] Shown { get; init; } = [];
 
-    /// <summary>The oldest proposal for <see cref="ManagerBoard.IdSecret"/> that it knows. Earlier releases don't write this.</summary>
+    /// <summary>The oldest proposal for <see cref="SharedNodeState.IdSecret"/> that it knows. Earlier releases don't write this.</summary>
     public string? IdSecret { get; init; }
 
     /// <summary>Returns null unless <see cref="Write"/> has written the text.</summary>
@@ -57,7 +57,7 @@ internal sealed record MemberNote(MemberId Member, bool IsDrained)
 }
 
 /// <summary>The notes of all members. Publishes our own.</summary>
-internal sealed class MemberNotes(ManagerSurroundings node, IManagerPort port)
+internal sealed class MemberNotes(ManagerContext node, IManagerPort port)
 {
     private Dictionary<MemberId, MemberNote> _notes = [];
     private (bool IsDrained, Room Room, string? Route, string? IdSecret)? _told;
@@ -70,10 +70,10 @@ internal sealed class MemberNotes(ManagerSurroundings node, IManagerPort port)
     /// <summary>Publishes our note when it has changed. Before this member is up, nobody would get it.</summary>
     public void OnTime(bool isUp, IReadOnlyList<AgreedSetting> ours, View view)
     {
-        LookForRoom(view);
+        CheckMemory(view);
         AgreeOnIdSecret(view);
-        var (isDrained, room) = (node.Board.IsDrained || node.Board.IsStopping, node.Board.Sessions.Room.Here);
-        var route = node.Board.Standing.IsReady ? node.Settings.Route : _told?.Route;
+        var (isDrained, room) = (node.Shared.IsDrained || node.Shared.IsStopping, node.Shared.Sessions.Room.Here);
+        var route = node.Shared.MemberState.IsReady ? node.Settings.Route : _told?.Route;
         if (!isUp || (isDrained, room, route, _idSecret) == _told) return;
         _told = (isDrained, room, route, _idSecret);
         var settings = ours.ToLookup(AgreedSettings.IsRaised);
@@ -100,13 +100,13 @@ internal sealed class MemberNotes(ManagerSurroundings node, IManagerPort port)
             else if (string.CompareOrdinal(secret, _idSecret) < 0) _idSecret = secret;
         }
 
-        node.Board.IdSecret = isEverywhere ? _idSecret : null;
+        node.Shared.IdSecret = isEverywhere ? _idSecret : null;
     }
 
     // What does not fit into one member's memory must not be written on another. Unreachable members don't count: they don't get it anyway.
-    private void LookForRoom(View view)
+    private void CheckMemory(View view)
     {
-        var (room, before) = (node.Board.Sessions.Room, node.Board.Sessions.Room.Here);
+        var (room, before) = (node.Shared.Sessions.Room, node.Shared.Sessions.Room.Here);
         if (node.Settings.MaxMemory is { } most) room.Measure(most, node.Now);
         if (room.Here != before) LogRoom(room.Here, room.Use);
         var least = view.ReachableOthers.Select(member => Of(member.Id)).MaxBy(note => note?.Room ?? Room.ForAll);
@@ -117,7 +117,7 @@ internal sealed class MemberNotes(ManagerSurroundings node, IManagerPort port)
     private void LogRoom(Room here, HeapUse use)
     {
         const int MiB = 1024 * 1024;
-        var (log, sessions) = (node.Log, node.Board.Sessions.LiveCount);
+        var (log, sessions) = (node.Log, node.Shared.Sessions.LiveCount);
         if (here is Room.ForAll) log.MemoryFree(sessions);
         else if (here is Room.None) log.MemoryFull(use.Needed / MiB, use.Limit / MiB, sessions);
         else log.MemoryNearlyFull(use.Needed / MiB, use.Limit / MiB, sessions);

@@ -5,7 +5,7 @@ namespace Akka.Sessions.Members;
 /// When this node is removed, the cluster says that all members are gone. But they go on without it. So they stay here as unreachable,
 /// and nothing is decided as if this node were the last one.
 /// </remarks>
-internal sealed class Membership(ManagerSurroundings node)
+internal sealed class Membership(ManagerContext node)
 {
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(10);
 
@@ -22,8 +22,8 @@ internal sealed class Membership(ManagerSurroundings node)
 
     public void OnChanged(MembersChanged members)
     {
-        if (Current.IsMember && !members.IsMember && !node.Board.IsStopping) node.Log.RemovedFromCluster(node.Self);
-        if (IsLeaving(members) && !IsLeaving(Current) && !node.Board.IsStopping) node.Board.LeaveOrdered();
+        if (Current.IsMember && !members.IsMember && !node.Shared.IsStopping) node.Log.RemovedFromCluster(node.Self);
+        if (IsLeaving(members) && !IsLeaving(Current) && !node.Shared.IsStopping) node.Shared.LeaveOrdered();
         IsOut |= HasSelf(Current) && !HasSelf(members);
         Current = IsOut ? members with { Members = [.. FormerOthers(members)], IsOldest = false } : members;
         _hasJoined |= members.IsMember;
@@ -37,13 +37,13 @@ internal sealed class Membership(ManagerSurroundings node)
         select former with { IsReachable = now.Members.Any(member => member.Id == former.Id && member.IsReachable) };
 
     private bool IsLeaving(MembersChanged members) =>
-        members.Members.Any(member => member.Id == node.Self && member.Standing is MemberStanding.Leaving);
+        members.Members.Any(member => member.Id == node.Self && member.Phase is MemberPhase.Leaving);
 
     // Only for the first join: leaving and removal are logged elsewhere.
     public void OnTime()
     {
         var timeout = node.SeedNodes.Length == 0 ? BootstrapTimeout : JoinTimeout;
-        if (_hasJoined || node.Board.IsStopping || node.Now - _aloneSince < timeout) return;
+        if (_hasJoined || node.Shared.IsStopping || node.Now - _aloneSince < timeout) return;
         if (node.SeedNodes.Length == 0) node.Log.NoSeedNodes(timeout, node.Self.Address);
         else node.Log.NotInCluster(timeout, node.SeedNodes, node.Self.Address);
         _aloneSince = node.Now;

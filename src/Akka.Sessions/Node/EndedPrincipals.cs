@@ -38,7 +38,7 @@ internal static class EndedPrincipals
         // A removed node writes its notes to the cache. Otherwise no such session would come back for minutes after a crash.
         var found = await SessionFinder.FindAsync(node, id, tokens: null, cancellationToken, enough: SearchResult.MayComeBack);
         if (found.Session is null) return found.IsCertain ? false : null;
-        return node.Board.Sessions.TryGet(id, out var note) && note.State.Principal?.Stamp.CompareTo(principal.Stamp) > 0;
+        return node.Shared.Sessions.TryGet(id, out var note) && note.State.Principal?.Stamp.CompareTo(principal.Stamp) > 0;
     }
 
     public static SessionId IdOf(string principal) =>

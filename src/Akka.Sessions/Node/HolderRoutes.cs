@@ -15,19 +15,19 @@ internal interface IHolderRoutes
 internal sealed class HolderRoutes(SessionManager manager) : IHolderRoutes
 {
     public string? Elsewhere(SessionId session, string? present) =>
-        manager.Current is { } node ? Elsewhere(node.Board, session, present) : null;
+        manager.Current is { } node ? Elsewhere(node.Shared, session, present) : null;
 
-    public static string? Elsewhere(ManagerBoard board, SessionId session, string? present)
+    public static string? Elsewhere(SharedNodeState shared, SessionId session, string? present)
     {
-        var (standing, bucket) = (board.Standing, Buckets.Of(session));
+        var (standing, bucket) = (shared.MemberState, Buckets.Of(session));
         if (standing.Placement.IsEverywhere) return null;
-        if (standing.Placement.Holds(standing.View.Self, bucket) && !board.IsDrained && !board.IsStopping) return null;
+        if (standing.Placement.Holds(standing.View.Self, bucket) && !shared.IsDrained && !shared.IsStopping) return null;
         // Changes that wait here for the next commit are nowhere else.
-        if (board.Sessions.TryGet(session, out var here) && here.Deferred is not null) return null;
+        if (shared.Sessions.TryGet(session, out var here) && here.Deferred is not null) return null;
         string? first = null;
         foreach (var holder in standing.Placement.HoldersOf(bucket))
         {
-            if (RouteOf(holder, board.Peers) is not { } route) continue;
+            if (RouteOf(holder, shared.Peers) is not { } route) continue;
             if (route == present) return route;
             first ??= route;
         }
@@ -35,7 +35,7 @@ internal sealed class HolderRoutes(SessionManager manager) : IHolderRoutes
         return first;
     }
 
-    private static string? RouteOf(MemberId member, IReadOnlyList<PeerFigures> peers)
+    private static string? RouteOf(MemberId member, IReadOnlyList<PeerLag> peers)
     {
         for (var at = 0; at < peers.Count; at++)
         {

@@ -138,7 +138,7 @@ internal sealed class ReplicatedSession : IReplicatedSession
     }
 
     public void Touch() =>
-        _pending.Accessed = _handle is null ? _node.Clock.GetUtcNow() : _node.Board.Sessions.Touch(_handle, _node.Clock.GetMoment());
+        _pending.Accessed = _handle is null ? _node.Clock.GetUtcNow() : _node.Shared.Sessions.Touch(_handle, _node.Clock.GetMoment());
 
     public IDisposable Use()
     {
@@ -193,7 +193,7 @@ internal sealed class ReplicatedSession : IReplicatedSession
     private async ValueTask<CommitReceipt> ChangeIdAsync(byte[]? owner, CancellationToken cancellationToken)
     {
         GiveUpSentMeanwhile();
-        var target = Buckets.NextId(Id, _node.Settings.IdBits, _node.Board.IdSecret, owner) with { Route = Id.Route };
+        var target = Buckets.NextId(Id, _node.Settings.IdBits, _node.Shared.IdSecret, owner) with { Route = Id.Route };
         var commit = new PendingCommit(CommitLevel.All, reachableOnly: true);
         var request = IsNew ? null : new IdChangeRequest(Id, target, Changes, commit) { IsForOwner = owner is not null };
         var receipt = await (request is null ? NothingToSend(CommitLevel.All) : SendAsync(request, cancellationToken));
@@ -233,7 +233,7 @@ internal sealed class ReplicatedSession : IReplicatedSession
         {
             _pending = _pending.Next();
             _node.ThrowIfStopped();
-            _node.Ask(_handle, _node.Board.Leases.Admit(request));
+            _node.Ask(_handle, _node.Shared.Leases.Admit(request));
             var receipt = await ReceiptOf(request.Commit, cancellationToken);
             _pending.Arrived();
             EndDeferred();
@@ -274,7 +274,7 @@ internal sealed class ReplicatedSession : IReplicatedSession
 
     private void Adopt(SessionId id)
     {
-        if (!_node.Board.Sessions.TryGet(id, out var handle)) return;
+        if (!_node.Shared.Sessions.TryGet(id, out var handle)) return;
         _handle = handle;
         _read = handle.State;
         _uses?.UseInstead(handle);
@@ -288,7 +288,7 @@ internal sealed class ReplicatedSession : IReplicatedSession
         }
         catch (TooManySessionsException)
         {
-            _node.Counters.Count(Figure.Rejected);
+            _node.Counters.Count(NodeMetric.Rejected);
             throw;
         }
         catch (SessionLimitException refused)
@@ -298,7 +298,7 @@ internal sealed class ReplicatedSession : IReplicatedSession
         }
         catch (TimeoutException late) when (late is not SessionUnansweredException)
         {
-            var others = _node.Board.Standing.View.Others.Select(member => member.Id);
+            var others = _node.Shared.MemberState.View.Others.Select(member => member.Id);
             return new CommitReceipt(commit.Level, IsSatisfied: false, [], [.. others], Token: null);
         }
     }

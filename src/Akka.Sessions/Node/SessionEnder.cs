@@ -23,6 +23,6 @@ internal static class SessionEnder
     }
 
     // It lives on under another id, or not all members have heard of its end.
-    private static bool MayLiveElsewhere(SessionNode node, SessionId id) => node.Board.Sessions.TryGet(id, out var handle)
+    private static bool MayLiveElsewhere(SessionNode node, SessionId id) => node.Shared.Sessions.TryGet(id, out var handle)
         && (handle.State.End?.Reason is SessionEndReason.Moved || handle.Digest != SessionDigest.None);
 }

@@ -18,7 +18,7 @@ internal static class SessionFinder
         CancellationToken cancellationToken,
         SearchResult enough = SearchResult.Certain)
     {
-        var isCurrent = tokens is null || node.Board.Applied.Covers(tokens);
+        var isCurrent = tokens is null || node.Shared.Applied.Covers(tokens);
         return isCurrent && (TryFind(node, id, out var found) || IsNowhere(node, id, out found))
             ? ValueTask.FromResult(found)
             : FindElsewhereAsync(node, id, tokens, isCurrent, enough, cancellationToken);
@@ -49,14 +49,14 @@ internal static class SessionFinder
     /// <summary>Waits until a node that has just started has all sessions, but no longer than for it to join.</summary>
     public static async ValueTask WaitToJoinAsync(SessionNode node, CancellationToken cancellationToken)
     {
-        if (node.Board.WhenJoined.IsCompleted || TimeToJoin(node) is not { Ticks: > 0 } left) return;
-        Task joined = Task.WhenAny(node.Board.WhenJoined, node.WhenEnded);
+        if (node.Shared.WhenJoined.IsCompleted || TimeToJoin(node) is not { Ticks: > 0 } left) return;
+        Task joined = Task.WhenAny(node.Shared.WhenJoined, node.WhenEnded);
         await joined.WaitAsync(left, node.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
     }
 
     // A node that has just started knows nobody to ask. If it went on without the session, the visitor would get another one for good.
-    private static bool IsJoining(SessionNode node) => !node.Board.WhenJoined.IsCompleted && IsStarting(node);
+    private static bool IsJoining(SessionNode node) => !node.Shared.WhenJoined.IsCompleted && IsStarting(node);
 
     private static bool IsStarting(SessionNode node) => TimeToJoin(node) > TimeSpan.Zero;
 
@@ -64,7 +64,7 @@ internal static class SessionFinder
     private static TimeSpan TimeToJoin(SessionNode node)
     {
         var timeout = node.Settings.Lookup.Limits.Timeout;
-        return node.IsStopped ? TimeSpan.Zero : (timeout > ToJoin ? timeout : ToJoin) - node.Clock.GetElapsedTime(node.Board.Began);
+        return node.IsStopped ? TimeSpan.Zero : (timeout > ToJoin ? timeout : ToJoin) - node.Clock.GetElapsedTime(node.Shared.Began);
     }
 
     private static async ValueTask<SessionLookup> FindAnywhereAsync(
@@ -113,15 +113,15 @@ internal static class SessionFinder
         SessionNode node, SessionId id, CancellationToken cancellationToken, bool isAll = false)
     {
         if (TryFind(node, id, out var found, isAll)) return found;
-        if (!node.Board.Sessions.TryGet(id, out var handle) || handle.State.IsEmpty) return null;
-        if (!isAll && node.Board.Sessions.IsPartial(handle)) return null;
+        if (!node.Shared.Sessions.TryGet(id, out var handle) || handle.State.IsEmpty) return null;
+        if (!isAll && node.Shared.Sessions.IsPartial(handle)) return null;
         // If another vote has begun by the time of the verdict, because another member asked, the request waits again.
         var votes = 0;
         bool isAnswered;
         do isAnswered = await WaitForVerdictAsync(node, id, cancellationToken);
         while (MayBeEnding(node, handle, ++votes));
         if (handle.State.End is { } end) return Ended(node, end);
-        var isAlone = node.Board.Standing.View.Others.IsEmpty;
+        var isAlone = node.Shared.MemberState.View.Others.IsEmpty;
         var mayHaveEnded = !isAnswered && handle.MayHaveEnded(node.Clock.GetMoment(), node.Settings.IdleTimeout, isAlone);
         return mayHaveEnded ? new(null, null, IsCertain: false) : Found(node, handle);
     }
@@ -129,8 +129,8 @@ internal static class SessionFinder
     private static bool TryFind(SessionNode node, SessionId id, out SessionLookup found, bool isAll = false)
     {
         found = default;
-        if (!node.Board.Sessions.TryGet(id, out var handle) || handle.State is not { IsEmpty: false } state) return false;
-        if (!isAll && node.Board.Sessions.IsPartial(handle)) return false;
+        if (!node.Shared.Sessions.TryGet(id, out var handle) || handle.State is not { IsEmpty: false } state) return false;
+        if (!isAll && node.Shared.Sessions.IsPartial(handle)) return false;
         if (state.End is { } end) found = Ended(node, end);
         else if (!MayBeEnding(node, handle)) found = Found(node, handle);
         else return false;
@@ -141,8 +141,8 @@ internal static class SessionFinder
     private static bool IsNowhere(SessionNode node, SessionId id, out SessionLookup found)
     {
         found = new(null, null, IsCertain: true);
-        return node is { Backup: null, IsStopped: false, Board: { IsExpecting: false, Standing: { IsReady: true, View.Members.Length: 1 } } }
-            && node.Board is { IsAnyNodeAway: false, MayLackSessions: false } && !node.Board.Sessions.TryGet(id, out _);
+        return node is { Backup: null, IsStopped: false, Shared: { IsExpecting: false, MemberState: { IsReady: true, View.Members.Length: 1 } } }
+            && node.Shared is { IsAnyNodeAway: false, MayLackSessions: false } && !node.Shared.Sessions.TryGet(id, out _);
     }
 
     private static bool MayBeEnding(SessionNode node, SessionHandle handle, int votes = 0) =>

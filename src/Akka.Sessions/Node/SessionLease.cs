@@ -32,7 +32,7 @@ internal sealed class LeaseAcquisition(SessionNode node, SessionId id, Func<IRea
             var (refusal, written) = await AnswerAsync(cancellationToken);
             if (refusal is { } reason) throw Refused(reason);
             await CatchUpAsync(written, cancellationToken);
-            node.Board.Leases.Add(id, lease);
+            node.Shared.Leases.Add(id, lease);
             // A later life may have begun meanwhile, which doesn't know of this lease.
             node.ThrowIfStopped();
             return lease;
@@ -59,15 +59,15 @@ internal sealed class LeaseAcquisition(SessionNode node, SessionId id, Func<IRea
 
     private async Task CatchUpAsync(IReadOnlyList<SessionToken> written, CancellationToken cancellationToken)
     {
-        if (node.Board.Applied.Covers(written)) return;
+        if (node.Shared.Applied.Covers(written)) return;
         await waitFor(written, cancellationToken);
-        if (node.Board.Applied.Covers(written)) return;
+        if (node.Shared.Applied.Covers(written)) return;
         throw Refused(LeaseRefusal.Behind);
     }
 
     private SessionNotLeasedException Refused(LeaseRefusal reason)
     {
-        node.Counters.Count(Figure.RefusedLeases);
+        node.Counters.Count(NodeMetric.RefusedLeases);
         return new(reason, $"Session {id} cannot be used exclusively on {node.Self} now: {Why(reason)}");
     }
 
@@ -102,7 +102,7 @@ internal sealed class SessionLease(SessionNode node, SessionId id, ILeaseWaiter 
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isGivenBack, 1) != 0) return;
-        node.Board.Leases.Remove(id, this);
+        node.Shared.Leases.Remove(id, this);
         node.Actor.Tell(new LeaseUnwanted(wish, Written), ActorRefs.NoSender);
     }
 

@@ -27,18 +27,18 @@ internal sealed class SessionManager : ISessionManager
         get
         {
             if (_node is not { } node) return NotStarted;
-            var standing = node.Board.Standing;
-            var lagging = node.Board.Peers.Where(peer => peer.IsLagging);
+            var standing = node.Shared.MemberState;
+            var lagging = node.Shared.Peers.Where(peer => peer.IsLagging);
             return new(
-                standing.IsUp, standing.IsTransferred, standing.IsLinked, node.IsDraining, node.Board.Sessions.LiveCount,
+                standing.IsUp, standing.IsTransferred, standing.IsLinked, node.IsDraining, node.Shared.Sessions.LiveCount,
                 [.. standing.View.Members.Select(member => member.Id)],
                 [.. standing.View.Members.Where(member => !member.IsReachable).Select(member => member.Id)],
                 node.Self)
             {
                 IsAlive = node.IsAlive || WillRestart,
                 Lagging = [.. lagging.Select(peer => peer.Member)],
-                Awaited = node.Board.Awaited,
-                Missing = node.Board.Missing,
+                Awaited = node.Shared.Awaited,
+                Missing = node.Shared.Missing,
                 TransferSharesIn = standing.Transfer.SharesIn,
                 TransferShares = standing.Transfer.Shares,
                 Differences = standing.Differences,
@@ -67,7 +67,7 @@ internal sealed class SessionManager : ISessionManager
         set
         {
             field = value;
-            if (_node is { } node) node.Board.Sessions.EntryWritten = value;
+            if (_node is { } node) node.Shared.Sessions.EntryWritten = value;
         }
     }
 
@@ -86,16 +86,16 @@ internal sealed class SessionManager : ISessionManager
         node.Events.Open(_subscriptions);
         if (Cache is not null) node.KeepIn(Cache);
         Keys.Open(node);
-        node.Board.Sessions.EntryWritten = EntryWritten;
+        node.Shared.Sessions.EntryWritten = EntryWritten;
         var isBack = _node is not null;
-        if (_node is { } former) node.Board.Leases.Follow(former.Board.Leases);
+        if (_node is { } former) node.Shared.Leases.Follow(former.Shared.Leases);
         lock (_atStart)
         {
             while (_atStart.TryDequeue(out var work)) work(node);
             _node = node;
         }
 
-        _ = node.Board.WhenJoined.ContinueWith(_ => _joined.TrySetResult(), TaskScheduler.Default);
+        _ = node.Shared.WhenJoined.ContinueWith(_ => _joined.TrySetResult(), TaskScheduler.Default);
         if (isBack) EntryWritten?.Invoke(null);
     }
 
@@ -148,7 +148,7 @@ internal sealed class SessionManager : ISessionManager
         return new LeaseAcquisition(node, id, (tokens, cancellation) => node.WaitForAsync(tokens, cancellation)).AcquireAsync(cancellationToken);
     }
 
-    public SessionStatistics Statistics => StatisticsCollector.Board(Node.Board);
+    public SessionStatistics Statistics => StatisticsCollector.Shared(Node.Shared);
 
     public SessionPage List(string? after = null, int count = 100, string? principal = null, string? attribute = null) =>
         Awaited(() => ListAsync(after, count, principal, attribute));
@@ -209,17 +209,17 @@ internal sealed class SessionManager : ISessionManager
 
     public bool IsDraining => _node is { IsDraining: true } or { IsStopped: true };
 
-    public bool HasRoom => _node is not { } node || node.Board.Sessions.Room.Everywhere is Room.ForAll;
+    public bool HasRoom => _node is not { } node || node.Shared.Sessions.Room.Everywhere is Room.ForAll;
 
     bool ISessionManager.IsApart =>
-        _node?.Board is { Standing.View: var view } board && (board.IsAnyNodeAway || view.ReachableOthers.Length < view.Others.Length);
+        _node?.Shared is { MemberState.View: var view } shared && (shared.IsAnyNodeAway || view.ReachableOthers.Length < view.Others.Length);
 
     private Task<bool> OrderAsync(MemberId member, bool drain, CancellationToken cancellationToken) =>
         Node.AskAsync<bool>(answer => new DrainOrderRequest(member, drain, answer), false, Node.Settings.CommitTimeout, cancellationToken);
 
     // If all sessions are here, nobody waits. Otherwise it runs on another thread: a caller with a synchronization context would wait for
     // itself.
-    private T Awaited<T>(Func<ValueTask<T>> ask) => Node.Board.Standing is { IsTransferred: true, Placement.IsEverywhere: true }
+    private T Awaited<T>(Func<ValueTask<T>> ask) => Node.Shared.MemberState is { IsTransferred: true, Placement.IsEverywhere: true }
         ? ask().AsTask().GetAwaiter().GetResult()
         : Blocking.Wait(Task.Run(() => ask().AsTask()));
 }

@@ -16,11 +16,11 @@ internal sealed class SessionNode
     private volatile bool _isRemoved;
 
     private readonly ActorSystem _system;
-    private readonly ManagerSurroundings _surroundings;
+    private readonly ManagerContext _surroundings;
     private readonly CoordinatedShutdown _shutdown;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private SessionNode(ActorSystem system, ManagerSurroundings surroundings, SessionEventQueue events, IActorRef actor)
+    private SessionNode(ActorSystem system, ManagerContext surroundings, SessionEventQueue events, IActorRef actor)
     {
         (_system, _surroundings, Events, Actor) = (system, surroundings, events, actor);
         _shutdown = CoordinatedShutdown.Get(system);
@@ -40,11 +40,11 @@ internal sealed class SessionNode
 
     public SessionLimits Limits => Settings.Limits;
 
-    public ManagerBoard Board => _surroundings.Board;
+    public SharedNodeState Shared => _surroundings.Shared;
 
     public TimeProvider Clock => _surroundings.Clock;
 
-    public SessionCounters Counters => Board.Counters;
+    public SessionCounters Counters => Shared.Counters;
 
     /// <summary>Events of the sessions here, on their way to the subscribers.</summary>
     public SessionEventQueue Events { get; }
@@ -59,7 +59,7 @@ internal sealed class SessionNode
     public SharedData<GSet<string>> Keys { get; }
 
     /// <summary>Balancers should send nothing here: the host is stopping, or somebody has drained the node.</summary>
-    public bool IsDraining => Board.IsStopping || Board.IsDrained;
+    public bool IsDraining => Shared.IsStopping || Shared.IsDrained;
 
     /// <summary>False once the actor system has ended, or was removed from the cluster.</summary>
     public bool IsAlive => !_isRemoved && !_system.WhenTerminated.IsCompleted;
@@ -83,7 +83,7 @@ internal sealed class SessionNode
     public string EndReason => ReasonOf(_shutdown);
 
     /// <summary>What the next life of this node takes over. Only to be read when this one has ended.</summary>
-    public RestartState RestartState => new(Counters, [.. Board.Former, new PreviousIncarnation(Board.Sessions, Board.Contact)], Board.IsDrained);
+    public RestartState RestartState => new(Counters, [.. Shared.Former, new PreviousIncarnation(Shared.Sessions, Shared.Contact)], Shared.IsDrained);
 
     /// <exception cref="SessionSettingsException">The actor system lacks something, or has sessions already.</exception>
     public static SessionNode Start(
@@ -97,30 +97,30 @@ internal sealed class SessionNode
         IReadOnlyList<string>? listed = null)
     {
         var counters = restartState?.Counters ?? new SessionCounters();
-        SystemRequirements.Meet(system, settings, () => counters.Count(Figure.RefusedMessages));
+        SystemRequirements.Meet(system, settings, () => counters.Count(NodeMetric.RefusedMessages));
         var log = loggers.CreateLogger("Akka.Sessions");
         var address = Cluster.Cluster.Get(system).SelfUniqueAddress;
         var self = new MemberId(address.Address.ToString(), address.Uid);
         var events = new SessionEventQueue(settings, counters, clock, log);
-        var board = new ManagerBoard(self)
+        var shared = new SharedNodeState(self)
         {
             Counters = counters, Began = clock.GetTimestamp(),
             Watch = events,
             Awaited = listed is null ? null : "the node looks for its cluster",
             Former = restartState?.Lives ?? [],
-            StandingChanged = new TransferSpan(self).OnStanding,
+            MemberStateChanged = new TransferSpan(self).OnMemberState,
             IsDrained = restartState is { IsDrained: true }, Sessions = { Room = { Heap = new ProcessHeap() } },
             RunAside = static work => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false),
         };
         var seedNodes = string.Join(", ", listed ?? []);
-        var surroundings = new ManagerSurroundings(self, protocolVersion, settings, board, clock, log, RandomNumber, seedNodes)
+        var surroundings = new ManagerContext(self, protocolVersion, settings, shared, clock, log, RandomNumber, seedNodes)
         {
             Shown = keys?.Shown ?? [],
             IdSecret = $"{clock.GetUtcNow().UtcTicks:x16}{SessionId.New(SessionId.MaxBits).Value}",
         };
         var node = new SessionNode(system, surroundings, events, StartManager(system, surroundings));
-        board.DrainOrdered = node.OnDrainOrdered;
-        if (keys is not null) board.KeysShown = (member, shown) => keys.Compare(member, shown, node.Actor);
+        shared.DrainOrdered = node.OnDrainOrdered;
+        if (keys is not null) shared.KeysShown = (member, shown) => keys.Compare(member, shown, node.Actor);
         system.RegisterOnTermination(node.End);
         Cluster.Cluster.Get(system).RegisterOnMemberRemoved(node.OnRemoved);
         log.Started(settings.Context, self.Address, settings.CommitLevel, settings.IdleTimeout);
@@ -136,7 +136,7 @@ internal sealed class SessionNode
     }
 
     /// <summary>This node is not ready from now on. Requests that still arrive are served.</summary>
-    public void StopTakingNewWork() => Board.IsStopping = true;
+    public void StopTakingNewWork() => Shared.IsStopping = true;
 
     public void KeepIn(ISessionCache cache) => Backup = new(_surroundings, Actor, cache);
 
@@ -146,8 +146,8 @@ internal sealed class SessionNode
     /// </summary>
     public async Task DrainAsync(CancellationToken cancellationToken)
     {
-        if (!Board.IsDrained) Log.Drained();
-        Board.IsDrained = true;
+        if (!Shared.IsDrained) Log.Drained();
+        Shared.IsDrained = true;
         await HandOverAsync(cancellationToken);
         if (Backup is not null) await Backup.WriteAllAsync(cancellationToken);
     }
@@ -155,9 +155,9 @@ internal sealed class SessionNode
     /// <summary>Returns false if the host is stopping.</summary>
     public bool Resume()
     {
-        if (Board.IsDrained && !Board.IsStopping) Log.Resumed();
-        Board.IsDrained = false;
-        return !Board.IsStopping;
+        if (Shared.IsDrained && !Shared.IsStopping) Log.Resumed();
+        Shared.IsDrained = false;
+        return !Shared.IsStopping;
     }
 
     /// <summary>Completes when every reachable member has applied all commits of this node.</summary>
@@ -166,7 +166,7 @@ internal sealed class SessionNode
         ThrowIfStopped();
         using var span = SessionActivities.Drain();
         // Commits what users have left for the next commit. The manager must get that before it is asked whether everything is handed over.
-        var deferring = Board.Sessions.All.Where(handle => handle.Deferred is not null);
+        var deferring = Shared.Sessions.All.Where(handle => handle.Deferred is not null);
         await Task.WhenAll(deferring.Select(SendDeferredAsync)).WaitAsync(cancellationToken);
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Actor.Tell(new HandOverRequest(done), ActorRefs.NoSender);
@@ -250,7 +250,7 @@ internal sealed class SessionNode
         if (_isStopped) return;
         _isRemoved = true;
         // If the host is stopping, the node may have left with its actor system. It writes what is left when the last requests are served.
-        if (!Board.IsStopping) Backup?.Abandon();
+        if (!Shared.IsStopping) Backup?.Abandon();
         End();
     }
 
@@ -260,11 +260,11 @@ internal sealed class SessionNode
         _isStopped = true;
         Backup?.Pause();
         Events.Close();
-        Board.Standing = Board.Standing with { IsUp = false };
+        Shared.MemberState = Shared.MemberState with { IsUp = false };
         _ended.TrySetResult();
     }
 
-    private static IActorRef StartManager(ActorSystem system, ManagerSurroundings surroundings)
+    private static IActorRef StartManager(ActorSystem system, ManagerContext surroundings)
     {
         try
         {

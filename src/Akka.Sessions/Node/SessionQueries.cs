@@ -8,9 +8,9 @@ internal sealed class SessionQueries(SessionNode node)
     private const int EndedAtOnce = 256;
     private const int AskedAtOnce = 1000;
 
-    private bool IsAllHere => node.Board.Standing.Placement.IsEverywhere;
+    private bool IsAllHere => node.Shared.MemberState.Placement.IsEverywhere;
 
-    private BucketSet WholeHere => node.Board.Sessions.Buckets.Whole(oursAlone: false) ?? BucketSet.All;
+    private BucketSet WholeHere => node.Shared.Sessions.Buckets.Whole(oursAlone: false) ?? BucketSet.All;
 
     public async ValueTask<SessionPage> ListAsync(
         string? after, int count, string? principal, string? attribute, CancellationToken cancellationToken)
@@ -25,9 +25,9 @@ internal sealed class SessionQueries(SessionNode node)
 
     public async ValueTask<int> CountAsync(CancellationToken cancellationToken)
     {
-        if (IsAllHere) return node.Board.Sessions.LiveCount;
+        if (IsAllHere) return node.Shared.Sessions.LiveCount;
         var whole = WholeHere;
-        var here = node.Board.Sessions.LiveIn(whole);
+        var here = node.Shared.Sessions.LiveIn(whole);
         return here + (await AskOthersAsync(new(), BucketSet.All.Except(whole), cancellationToken)).Live;
     }
 
@@ -64,14 +64,14 @@ internal sealed class SessionQueries(SessionNode node)
         // One more, to see whether another page follows.
         var (count, asked) = (filter.Count, filter with { Count = filter.Count + 1 });
         var whole = WholeHere;
-        var here = new SessionsHere(node.Board.Sessions, node.Settings.IdleTimeout).Find(asked);
+        var here = new SessionsHere(node.Shared.Sessions, node.Settings.IdleTimeout).Find(asked);
         if (IsAllHere || (filter.Hash is not null && here.Count > 0))
-            return ListedPage.Of([here], count) with { IsComplete = node.Board.Standing.IsTransferred };
+            return ListedPage.Of([here], count) with { IsComplete = node.Shared.MemberState.IsTransferred };
         // Buckets may come and go while this node looks. The others are asked for each that was not here the whole time.
         var others = await AskOthersAsync(asked, BucketSet.All.Except(whole.Intersect(WholeHere)), cancellationToken);
         if (!others.IsComplete) node.Log.ListIncomplete(string.Join(", ", others.Silent));
         // This node may have ended one a moment ago, and others don't know it yet.
-        var page = ListedPage.Of([here, .. others.Answers], count, except: node.Board.Sessions.HasEnded);
+        var page = ListedPage.Of([here, .. others.Answers], count, except: node.Shared.Sessions.HasEnded);
         return page with { IsComplete = others.IsComplete };
     }
 
@@ -85,7 +85,7 @@ internal sealed class SessionQueries(SessionNode node)
     // Returns null if the session had ended already.
     private async Task<CommitReceipt?> EndAsync(SessionId id, CommitLevel? level, CancellationToken cancellationToken)
     {
-        var here = node.Board.Sessions;
+        var here = node.Shared.Sessions;
         try
         {
             if (here.TryGet(id, out var handle) && !here.IsPartial(handle))

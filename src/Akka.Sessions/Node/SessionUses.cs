@@ -41,7 +41,7 @@ internal sealed class SessionUses(SessionNode node, SessionHandle? session)
         {
             // The session is idle from now on. After a short use, the access noted at its begin is exact enough.
             if (_session is { } used && node.Clock.GetElapsedTime(began) >= node.Settings.ExpiryInterval)
-                node.Board.Sessions.Touch(used, node.Clock.GetMoment());
+                node.Shared.Sessions.Touch(used, node.Clock.GetMoment());
             if (--_count == 0) _session?.EndUse();
         }
     }

@@ -69,7 +69,7 @@ internal sealed class SharedKeyRing : ISharedKeyRing
         ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, ISharedKeyRing.MostCharacters, nameof(key));
         var node = Node;
         var isConfirmed = await node.Keys
-            .ChangeAsync(keys => isFirst && keys.Count > 0 ? keys : keys.Add(key), node.Board.Standing.View.Majority, cancellationToken)
+            .ChangeAsync(keys => isFirst && keys.Count > 0 ? keys : keys.Add(key), node.Shared.MemberState.View.Majority, cancellationToken)
             .ConfigureAwait(false);
         var shared = await node.Keys.ReadAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
         if (shared is null) Remember([key]);
@@ -82,7 +82,7 @@ internal sealed class SharedKeyRing : ISharedKeyRing
     {
         for (; ; await Task.Delay(Pause, clock).ConfigureAwait(false))
         {
-            var (node, standing) = (Node, Node.Board.Standing);
+            var (node, standing) = (Node, Node.Shared.MemberState);
             var isLate = HasWaited(standing.IsUp, clock);
             var isAnswered = await AskAsync(node).ConfigureAwait(false);
             var makesFirst = isAnswered && standing is { IsUp: true, IsOldest: true };
@@ -106,7 +106,7 @@ internal sealed class SharedKeyRing : ISharedKeyRing
     private async Task<bool> AskAsync(SessionNode node, CancellationToken cancellationToken = default)
     {
         if (node.IsStopped) return false;
-        var members = node.Board.Standing is { IsUp: true } standing ? standing.View.Majority : 1;
+        var members = node.Shared.MemberState is { IsUp: true } standing ? standing.View.Majority : 1;
         var found = await node.Keys.ReadAsync(members, cancellationToken).ConfigureAwait(false);
         Learn(node, found ?? await node.Keys.ReadAsync(cancellationToken: cancellationToken).ConfigureAwait(false));
         return found is not null;

@@ -7,7 +7,7 @@ namespace Akka.Sessions.Sessions;
 /// publishes the result in the session's entry, where any thread may read it. When nobody uses the session any more, the manager stops the
 /// actor; the entry stays.
 /// </summary>
-internal sealed class SessionActor(SessionEntry session, SessionSurroundings surroundings) : UntypedActor
+internal sealed class SessionActor(SessionEntry session, SessionContext surroundings) : UntypedActor
 {
     protected override void OnReceive(object message)
     {
@@ -42,7 +42,7 @@ internal sealed class SessionEntry(SessionId id) : SessionHandle(id)
     public void Tell(object message) => _actor.Tell(message, ActorRefs.NoSender);
 
     /// <summary>Starts the actor. Only the manager calls this.</summary>
-    public void Start(IActorRefFactory manager, SessionSurroundings surroundings) =>
+    public void Start(IActorRefFactory manager, SessionContext surroundings) =>
         _actor = manager.ActorOf(Props.CreateBy(new SessionActorProducer(this, surroundings)).WithDispatcher(SessionDispatcher.Name));
 
     /// <summary>Stops the actor, when it has nothing left to do. Only the manager calls this.</summary>
@@ -54,7 +54,7 @@ internal sealed class SessionEntry(SessionId id) : SessionHandle(id)
 }
 
 /// <summary>Creates the actor of one session, also after a crash: it goes on from the state published last.</summary>
-internal sealed class SessionActorProducer(SessionEntry session, SessionSurroundings surroundings) : IIndirectActorProducer
+internal sealed class SessionActorProducer(SessionEntry session, SessionContext surroundings) : IIndirectActorProducer
 {
     public Type ActorType => typeof(SessionActor);
 

@@ -39,7 +39,7 @@ internal class SessionHandle(SessionId id)
         : DateTimeOffset.FromUnixTimeMilliseconds(state.HighestStamp.Milliseconds);
 
     /// <summary>The tick at which the manager's expiry wheel looks at the session next. Only the manager uses it.</summary>
-    public long LookTick { get; set; }
+    public long CheckTick { get; set; }
 
     /// <summary>The manager looks now and then whether somebody here still uses this session, which other members hold. Only it uses this.</summary>
     public bool IsGuest { get; set; }

@@ -29,7 +29,7 @@ internal sealed class SessionHandles
 
     public UnconfirmedWrites Unconfirmed { get; } = new();
 
-    public MemoryRoom Room { get; } = new();
+    public MemoryBudget Room { get; } = new();
 
     /// <summary>The sessions to write to the cache; null if there is none.</summary>
     public ChangedSessions? Changes { get; set; }

@@ -4,7 +4,7 @@ namespace Akka.Sessions.Sessions;
 /// The only writer of one session on this node. It merges what users commit and what other members send, and publishes the result in the
 /// session's handle. It keeps no state, so it may be created anew for each message.
 /// </summary>
-internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundings surroundings)
+internal readonly struct SessionProtocol(SessionHandle handle, SessionContext surroundings)
 {
     private ISessionPort Port => surroundings.Port;
 
@@ -265,7 +265,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionSurroundin
 }
 
 /// <summary>What all sessions of a node work with.</summary>
-internal sealed record SessionSurroundings(
+internal sealed record SessionContext(
     int Writer, ISessionPort Port, SessionHandles Handles, SessionSettings Settings, TimeProvider Clock)
 {
     /// <summary>Counts what happens to the sessions.</summary>

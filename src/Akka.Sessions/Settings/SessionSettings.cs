@@ -199,7 +199,7 @@ internal sealed record LeaseLimits
     public TimeSpan Resend { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How often holders are asked whether they still are.</summary>
-    public TimeSpan Doubt { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan OwnerCheckInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Leases in one page of a report.</summary>
     public int Page { get; init; } = 500;

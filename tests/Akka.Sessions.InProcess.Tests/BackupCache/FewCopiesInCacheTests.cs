@@ -26,7 +26,7 @@ public sealed class FewCopiesInCacheTests
         while (ids.Count < 20)
         {
             var id = await cluster[1 + (ids.Count % 3)].CreateAsync("cart", "eggs");
-            if (!cluster[0].Sessions.Board.Standing.Placement.Holds(cluster[0].Id, id)) ids.Add(id);
+            if (!cluster[0].Sessions.Shared.MemberState.Placement.Holds(cluster[0].Id, id)) ids.Add(id);
         }
 
         await Eventually.HoldsAsync("kept", () => ids.TrueForAll(_cache.Has));
@@ -58,6 +58,6 @@ public sealed class FewCopiesInCacheTests
     }
 
     private static bool IsThere(ClusterNode node, SessionId id) =>
-        !node.Sessions.Board.Standing.Placement.Holds(node.Id, id)
-        || (node.Sessions.Board.Sessions.TryGet(id, out var held) && held.State.Attributes.TryGetValue("cart", out _));
+        !node.Sessions.Shared.MemberState.Placement.Holds(node.Id, id)
+        || (node.Sessions.Shared.Sessions.TryGet(id, out var held) && held.State.Attributes.TryGetValue("cart", out _));
 }

@@ -6,7 +6,7 @@ namespace Akka.Sessions.InProcess.Tests.Copies;
 internal static class Holdings
 {
     public static bool Has(this ClusterNode node, SessionId id) =>
-        node.Sessions.Board.Sessions.TryGet(id, out var held) && !held.State.IsEmpty;
+        node.Sessions.Shared.Sessions.TryGet(id, out var held) && !held.State.IsEmpty;
 
     public static int CopiesOf(this SessionCluster cluster, SessionId id) => cluster.Running.Count(node => node.Has(id));
 
@@ -22,7 +22,7 @@ internal static class Holdings
         var named = Array.Empty<IReadOnlyList<MemberId>>();
         await Eventually.HoldsAsync("all nodes name the same holders", () =>
         {
-            named = [.. cluster.Running.Select(node => node.Sessions.Board.Standing.Placement.HoldersOf(Buckets.Of(id)))];
+            named = [.. cluster.Running.Select(node => node.Sessions.Shared.MemberState.Placement.HoldersOf(Buckets.Of(id)))];
             return Array.TrueForAll(named, holders => holders.SequenceEqual(named[0]));
         });
         return [.. Enumerable.Range(0, cluster.Size).Where(index => cluster.Find(index) is { } node && named[0].Contains(node.Id))];

@@ -58,7 +58,7 @@ public sealed class MovingTests
         var joined = cluster.Start(4);
         await Eventually.HoldsAsync("the fifth node ready", () => joined.IsReady);
         await cluster.AllCopiesAsync();
-        var its = ids.Where(id => joined.Sessions.Board.Standing.Placement.Holds(joined.Id, id)).ToArray();
+        var its = ids.Where(id => joined.Sessions.Shared.MemberState.Placement.Holds(joined.Id, id)).ToArray();
         Assert.Equal(its, ids.Where(joined.Has));
         await shoppers.FillAsync(20);
         await shoppers.StopAsync();

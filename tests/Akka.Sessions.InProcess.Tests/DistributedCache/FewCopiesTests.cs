@@ -179,5 +179,5 @@ public sealed class FewCopiesTests
         Enumerable.Range(0, 1000).Select(at => $"key {at}").Where(key => !Holds(node, key));
 
     private static bool Holds(ClusterNode node, string key) =>
-        node.Sessions.Board.Standing.Placement.Holds(node.Id, CacheKey.IdOf(CacheKey.Of(key).Partition));
+        node.Sessions.Shared.MemberState.Placement.Holds(node.Id, CacheKey.IdOf(CacheKey.Of(key).Partition));
 }

@@ -26,7 +26,7 @@ internal sealed class OpenCache : IAsyncDisposable
 
     /// <summary>Bytes of the entries that a node has.</summary>
     public long BytesOn(int node) => Enumerable.Range(0, CacheKey.Partitions).Sum(partition =>
-        Cluster[node].Sessions.Board.Sessions.TryGet(CacheKey.IdOf(partition), out var held) ? (long)held.State.Attributes.Bytes : 0);
+        Cluster[node].Sessions.Shared.Sessions.TryGet(CacheKey.IdOf(partition), out var held) ? (long)held.State.Attributes.Bytes : 0);
 
     /// <summary>How many nodes have an entry in their own memory.</summary>
     public static int CopiesOf(SessionCluster cluster, string key) => cluster.Running.Count(node => Has(node, CacheKey.Of(key)));
@@ -38,7 +38,7 @@ internal sealed class OpenCache : IAsyncDisposable
     }
 
     private static bool Has(ClusterNode node, CacheKey key) =>
-        node.Sessions.Board.Sessions.TryGet(CacheKey.IdOf(key.Partition), out var held) && held.State.Attributes.TryGetValue(key.Name, out _);
+        node.Sessions.Shared.Sessions.TryGet(CacheKey.IdOf(key.Partition), out var held) && held.State.Attributes.TryGetValue(key.Name, out _);
 
     private ReplicatedCache On(ClusterNode node)
     {

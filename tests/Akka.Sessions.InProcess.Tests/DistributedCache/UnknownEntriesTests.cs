@@ -120,7 +120,7 @@ public sealed class UnknownEntriesTests
         await using var cluster = await SessionCluster.StartOnNetworkAsync(4, "akka.sessions.copies = 2\n" + LongTimeouts);
         using var cache = On(cluster[0]);
         var keys = Enumerable.Range(0, 1000).Select(at => $"key {at}")
-            .Where(key => !cluster[0].Sessions.Board.Standing.Placement.Holds(cluster[0].Id, CacheKey.IdOf(CacheKey.Of(key).Partition)))
+            .Where(key => !cluster[0].Sessions.Shared.MemberState.Placement.Holds(cluster[0].Id, CacheKey.IdOf(CacheKey.Of(key).Partition)))
             .Take(20).ToArray();
         foreach (var key in keys) await cache.SetStringAsync(key, "green");
 

@@ -39,7 +39,7 @@ public sealed class CutOffTests
     {
         var ids = await cluster[0].CreateAsync(40);
         await Eventually.HoldsAsync(
-            "each on two nodes", () => ids.TrueForAll(id => cluster.Running.Count(node => node.Sessions.Board.Sessions.TryGet(id, out _)) == 2));
+            "each on two nodes", () => ids.TrueForAll(id => cluster.Running.Count(node => node.Sessions.Shared.Sessions.TryGet(id, out _)) == 2));
         return ids;
     }
 }

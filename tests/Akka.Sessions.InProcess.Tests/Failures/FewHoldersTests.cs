@@ -93,5 +93,5 @@ public sealed class FewHoldersTests
         return found;
     }
 
-    private static bool Has(ClusterNode node, SessionId id) => node.Sessions.Board.Sessions.TryGet(id, out _);
+    private static bool Has(ClusterNode node, SessionId id) => node.Sessions.Shared.Sessions.TryGet(id, out _);
 }

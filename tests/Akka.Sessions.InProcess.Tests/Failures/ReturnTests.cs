@@ -80,7 +80,7 @@ public sealed class ReturnTests
         using var lost = await node.Manager.AcquireAsync(id);
         cluster.Network.Partition([0], [1, 2]);
         await node.SetAsync(id, "counter", "first, late", CommitLevel.None);
-        var left = node.Sessions.Board.Sessions;
+        var left = node.Sessions.Shared.Sessions;
         await Eventually.HoldsAsync("two members", () => cluster[1].Manager.Status.Members.Count == 2);
         using (await cluster[1].Manager.AcquireAsync(id)) await cluster[1].SetAsync(id, "counter", "first, second", CommitLevel.Majority);
         await Eventually.HoldsAsync("another life", () => node.Id != former);
@@ -233,7 +233,7 @@ public sealed class ReturnTests
         await session.CommitAsync(CommitLevel.None);
         clock.Pass(TimeSpan.FromSeconds(2));
         await Eventually.HoldsAsync(
-            "a look", () => !node.Sessions.Board.Sessions.TryGet(session.Id, out var handle) || handle.State.IsEnded);
+            "a look", () => !node.Sessions.Shared.Sessions.TryGet(session.Id, out var handle) || handle.State.IsEnded);
     }
 
     private static async Task<SessionId> CreateLastingAsync(ClusterNode node, string user)

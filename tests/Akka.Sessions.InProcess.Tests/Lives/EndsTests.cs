@@ -73,7 +73,7 @@ public sealed class EndsTests
         await (await cluster[0].OpenAsync(id)).InvalidateAsync(CommitLevel.All);
 
         await Eventually.HoldsAsync(
-            "the tombstone gone on both", () => cluster.Running.All(node => !node.Sessions.Board.Sessions.TryGet(id, out _)));
+            "the tombstone gone on both", () => cluster.Running.All(node => !node.Sessions.Shared.Sessions.TryGet(id, out _)));
         Assert.Null(await cluster[1].EndOfAsync(id));
     }
 
@@ -85,7 +85,7 @@ public sealed class EndsTests
         var id = await cluster[0].CreateAsync("user", "ann", CommitLevel.None);
         var late = await cluster[0].OpenAsync(id);
         await (await cluster[0].OpenAsync(id)).InvalidateAsync();
-        await Eventually.HoldsAsync("the tombstone gone", () => !cluster[0].Sessions.Board.Sessions.TryGet(id, out _));
+        await Eventually.HoldsAsync("the tombstone gone", () => !cluster[0].Sessions.Shared.Sessions.TryGet(id, out _));
 
         late.Set("user", SessionSteps.Bytes("eve"));
 

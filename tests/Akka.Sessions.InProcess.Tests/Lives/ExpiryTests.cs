@@ -25,8 +25,8 @@ public sealed class ExpiryTests
             "no session left on any",
             () => ValueTask.FromResult(cluster.Running.All(node => node.Manager.Status.SessionCount == 0)));
 
-        Assert.Equal(40, cluster.Running.Sum(node => node.Sessions.Board.Counters[Figure.Expired]));
-        Assert.All(cluster.Running, node => Assert.NotEqual(0, node.Sessions.Board.Counters[Figure.Expired]));
+        Assert.Equal(40, cluster.Running.Sum(node => node.Sessions.Shared.Counters[NodeMetric.Expired]));
+        Assert.All(cluster.Running, node => Assert.NotEqual(0, node.Sessions.Shared.Counters[NodeMetric.Expired]));
         await Eventually.HoldsAsync("as many ends heard of on all three", () => heard.Count >= ids.Count);
         Assert.Equal(
             ids.Select((id, i) => (id, $"{i}")).OrderBy(end => end.id.Value, StringComparer.Ordinal),
@@ -90,12 +90,12 @@ public sealed class ExpiryTests
     {
         await using var cluster = await SessionCluster.StartAsync(3, "akka.sessions.idle-timeout = 20 m", _clock);
         var id = await cluster[0].CreateAsync("user", "ann");
-        var chosen = ExpiryMember.Of(id, cluster[0].Sessions.Board.Standing.View);
+        var chosen = ExpiryMember.Of(id, cluster[0].Sessions.Shared.MemberState.View);
 
         await cluster.CrashAsync(Enumerable.Range(0, 3).Single(i => cluster[i].Id == chosen));
 
         await _clock.PassUntilExpiredAsync(1.5 * Timeout, cluster, id);
-        Assert.Equal(1, cluster.Running.Sum(node => node.Sessions.Board.Counters[Figure.Expired]));
+        Assert.Equal(1, cluster.Running.Sum(node => node.Sessions.Shared.Counters[NodeMetric.Expired]));
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class ExpiryTests
             foreach (var node in cluster.Running) (await node.Manager.FindAsync(id)).Session?.Touch();
         });
 
-        Assert.Equal(1, cluster.Running.Sum(node => node.Sessions.Board.Counters[Figure.Expired]));
+        Assert.Equal(1, cluster.Running.Sum(node => node.Sessions.Shared.Counters[NodeMetric.Expired]));
     }
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class ExpiryTests
         await _clock.PassUntilAsync(
             1.5 * Timeout, "the session expired", async () => await cluster[1].EndOfAsync(id) is SessionEndReason.Expired);
 
-        Assert.Equal(1, cluster[1].Sessions.Board.Counters[Figure.Expired]);
+        Assert.Equal(1, cluster[1].Sessions.Shared.Counters[NodeMetric.Expired]);
         foreach (var node in cluster.Running)
             await Eventually.HoldsAsync("the end is known", () => node.Manager.Status.SessionCount == 0);
     }
@@ -199,7 +199,7 @@ public sealed class ExpiryTests
         content.TryGetValue("user", out var user) ? Encoding.UTF8.GetString(user.Span) : "nobody";
 
     private static TimeSpan IdleOn(ClusterNode node, SessionId id) =>
-        node.Sessions.Board.Sessions.TryGet(id, out var handle)
+        node.Sessions.Shared.Sessions.TryGet(id, out var handle)
             ? handle.AgeAt(node.Sessions.Clock.GetMoment(), node.Sessions.Settings.IdleTimeout).Idle
             : TimeSpan.Zero;
 }

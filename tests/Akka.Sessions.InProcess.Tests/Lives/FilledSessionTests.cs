@@ -61,7 +61,7 @@ public sealed class FilledSessionTests
         foreach (var writer in Writers) node.MergeUnheard(id, writer, Value(writer));
         await Eventually.HoldsAsync(
             "all of it merged",
-            () => node.Sessions.Board.Sessions.TryGet(id, out var handle) && handle.State.Attributes.Count == Writers.Length);
+            () => node.Sessions.Shared.Sessions.TryGet(id, out var handle) && handle.State.Attributes.Count == Writers.Length);
         return id;
     }
 

@@ -102,7 +102,7 @@ public sealed class LeaseTests
 
     private static Task<SessionId> WithTheHomeOfAsync(SessionCluster cluster, SessionId id)
     {
-        var home = ExpiryMember.Of(id, cluster[0].Sessions.Board.Standing.View);
+        var home = ExpiryMember.Of(id, cluster[0].Sessions.Shared.MemberState.View);
         return HomedAtAsync(cluster, cluster.Running.Single(node => node.Id == home));
     }
 
@@ -111,7 +111,7 @@ public sealed class LeaseTests
         while (true)
         {
             var id = SessionId.New();
-            if (ExpiryMember.Of(id, home.Sessions.Board.Standing.View) != home.Id) continue;
+            if (ExpiryMember.Of(id, home.Sessions.Shared.MemberState.View) != home.Id) continue;
             var session = cluster[0].Manager.Create(id);
             session.Set("n", SessionSteps.Bytes("0"));
             await session.CommitAsync(CommitLevel.All);

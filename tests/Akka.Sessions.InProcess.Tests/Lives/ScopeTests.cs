@@ -112,6 +112,6 @@ public sealed class ScopeTests
 
         await Assert.ThrowsAsync<TooManySessionsException>(() => cluster[0].CreateAsync("user", "eve"));
 
-        Assert.Equal(1, cluster[0].Sessions.Counters[Figure.Rejected]);
+        Assert.Equal(1, cluster[0].Sessions.Counters[NodeMetric.Rejected]);
     }
 }

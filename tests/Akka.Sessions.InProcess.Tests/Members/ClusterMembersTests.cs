@@ -16,11 +16,11 @@ public sealed class ClusterMembersTests
 
         // As a node hears it whose welcome was lost: by the time of the next one it was Up, and its address is the first.
         members.On(new ClusterEvent.MemberUp(own.SelfMember));
-        Assert.Equal(MemberStanding.Joining, StandingIn(members, cluster[1]));
+        Assert.Equal(MemberPhase.Joining, StandingIn(members, cluster[1]));
         Assert.True(members.MustSeeAll);
 
         members.On(own.State);
-        Assert.Equal([MemberStanding.Up, MemberStanding.Up], members.Now.Members.Select(member => member.Standing));
+        Assert.Equal([MemberPhase.Up, MemberPhase.Up], members.Now.Members.Select(member => member.Phase));
         Assert.False(members.MustSeeAll);
     }
 
@@ -44,6 +44,6 @@ public sealed class ClusterMembersTests
         Assert.Empty(members.Now.Members);
     }
 
-    private static MemberStanding StandingIn(ClusterMembers members, ClusterNode node) =>
-        members.Now.Members.Single(member => member.Id == node.Id).Standing;
+    private static MemberPhase StandingIn(ClusterMembers members, ClusterNode node) =>
+        members.Now.Members.Single(member => member.Id == node.Id).Phase;
 }

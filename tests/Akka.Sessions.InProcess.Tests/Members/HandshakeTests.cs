@@ -15,7 +15,7 @@ public sealed class HandshakeTests
 
         // Left out of levels: All is reached without it, and it gets nothing.
         var id = await cluster[0].CreateAsync("user", "ann", CommitLevel.All);
-        Assert.False(stranger.Sessions.Board.Sessions.TryGet(id, out _));
+        Assert.False(stranger.Sessions.Shared.Sessions.TryGet(id, out _));
     }
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class HandshakeTests
         }
 
         await Eventually.HoldsAsync("it leaves", () => stranger.Sessions.EndCause is EndCause.Left && cluster[0].Manager.Status is { IsReady: true, Members.Count: 1 });
-        Assert.False(stranger.Sessions.Board.Sessions.TryGet(id, out _));
+        Assert.False(stranger.Sessions.Shared.Sessions.TryGet(id, out _));
         Assert.All(cluster.Running, node => Assert.True(node.Log.Says(other) && node.Log.Says("Shop (Production)")));
     }
 

@@ -22,7 +22,7 @@ public sealed class MeterTests
         var read = new Collected<Metric, Reading[]>(Reading.Of);
         using var reader = new BaseExportingMetricReader(read);
         using var provider = Sdk.CreateMeterProviderBuilder().AddMeter(SessionMeter.Name).AddReader(reader).Build();
-        var meter = new SessionMeter(services.GetRequiredService<IMeterFactory>(), () => cluster[0].Sessions.Board);
+        var meter = new SessionMeter(services.GetRequiredService<IMeterFactory>(), () => cluster[0].Sessions.Shared);
         var peer = cluster[1].Id.Address;
 
         for (var i = 0; i < 3; i++) await cluster[0].CreateAsync("user", "ann");

@@ -72,7 +72,7 @@ public sealed partial class TomcatDefectTests
             [
                 "Application", "UsesFormerSystemName", "Route",
                 "Lookup.Limits.Waiters", "Lookup.Limits.Remembered", "Lookup.Limits.RememberedFor",
-                "Exclusive.Resend", "Exclusive.Doubt", "Exclusive.Page",
+                "Exclusive.Resend", "Exclusive.OwnerCheckInterval", "Exclusive.Page",
             ],
             unchanged);
     }

@@ -47,7 +47,7 @@ public sealed class HostileMessagesTests(ITestOutputHelper output)
         Fill(world);
         var turned = world.Nodes[0].Life!;
         SimulatedMember[] honest = [.. world.Living.Where(member => member != turned)];
-        var before = honest[0].Board.Sessions.All.Select(session => session.Id).ToDictionary(id => id, id => FinalJudge.LiveContent(honest[0], id));
+        var before = honest[0].Shared.Sessions.All.Select(session => session.Id).ToDictionary(id => id, id => FinalJudge.LiveContent(honest[0], id));
         var memory = GC.GetTotalMemory(forceFullCollection: true);
 
         var attack = new Attack(world, turned, honest, [.. before.Keys.OrderBy(id => id.Value, StringComparer.Ordinal)]);
@@ -55,7 +55,7 @@ public sealed class HostileMessagesTests(ITestOutputHelper output)
         // What the world keeps for its judge is no memory of the members.
         world.History.Errors.RemoveAll(error => IsAboutTheHostile(error, turned));
         var grown = GC.GetTotalMemory(forceFullCollection: true) - memory;
-        var counted = honest.Sum(member => member.Board.Counters[Figure.RefusedMessages]);
+        var counted = honest.Sum(member => member.Shared.Counters[NodeMetric.RefusedMessages]);
         output.WriteLine($"{attack.Read} messages read, {attack.Unreadable} refused as they came, {counted} by what they said; "
             + $"{grown} bytes more are held");
         NothingBroke(world, honest, before);
@@ -112,7 +112,7 @@ public sealed class HostileMessagesTests(ITestOutputHelper output)
         Require(commit.Task is { IsCompletedSuccessfully: true, Result.IsSatisfied: true }, "an honest write is not acknowledged");
         foreach (var member in honest)
         {
-            var isThere = member.Board.Sessions.TryGet(id, out var handle) && handle.State.Attributes.TryGetValue("tea", out var tea)
+            var isThere = member.Shared.Sessions.TryGet(id, out var handle) && handle.State.Attributes.TryGetValue("tea", out var tea)
                 && tea.Length == 3;
             Require(isThere, $"an honest write has not reached {world.NameOf(member.Id)}");
         }

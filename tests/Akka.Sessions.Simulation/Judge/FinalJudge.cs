@@ -34,7 +34,7 @@ internal sealed class FinalJudge(SimulatedWorld world)
             Require(member.Manager.Group.Streams.Retained.Count == 0,
                 $"{Name(member)} still retains {member.Manager.Group.Streams.Retained.Count} batches: {member.Manager.Group.Streams}");
             Require(member.Manager.Group.Tombstones == 0, $"{Name(member)} still remembers {member.Manager.Group.Tombstones} tombstones");
-            foreach (var id in member.Board.Sessions.All.Select(session => session.Id))
+            foreach (var id in member.Shared.Sessions.All.Select(session => session.Id))
                 Require(LiveContent(member, id) is not null, $"{Name(member)} still keeps {id}, and {Has(member, id)}");
         }
     }
@@ -44,7 +44,7 @@ internal sealed class FinalJudge(SimulatedWorld world)
     {
         foreach (var member in _members)
             Require(
-                member.Board.Sessions.LiveCount == 0, $"{Name(member)} still has what nobody uses: {string.Join(", ", LiveIds(member))}");
+                member.Shared.Sessions.LiveCount == 0, $"{Name(member)} still has what nobody uses: {string.Join(", ", LiveIds(member))}");
     }
 
     private void NoErrors() =>
@@ -54,17 +54,17 @@ internal sealed class FinalJudge(SimulatedWorld world)
     private void EveryoneIsReady()
     {
         EveryoneLives(world);
-        foreach (var member in _members) Require(member.Board.Standing.IsReady, $"{Name(member)} is not ready: {member.Board.Standing}");
+        foreach (var member in _members) Require(member.Shared.MemberState.IsReady, $"{Name(member)} is not ready: {member.Shared.MemberState}");
     }
 
     private void EveryoneHoldsTheSame()
     {
-        foreach (var id in _members.SelectMany(member => member.Board.Sessions.All.Select(session => session.Id)).Distinct().ToArray())
+        foreach (var id in _members.SelectMany(member => member.Shared.Sessions.All.Select(session => session.Id)).Distinct().ToArray())
         {
             var holder = HolderOf(id);
             var first = LiveContent(holder, id);
             var ended = Array.Find(_members, member => EndOf(member, id) is not null);
-            foreach (var other in _members.Where(member => Holds(member, id) || member.Board.Sessions.TryGet(id, out _)))
+            foreach (var other in _members.Where(member => Holds(member, id) || member.Shared.Sessions.TryGet(id, out _)))
             {
                 Require(Equals(first, LiveContent(other, id)),
                     $"{id} differs: {Name(holder)} {Has(holder, id)}, {Name(other)} {Has(other, id)}");
@@ -76,7 +76,7 @@ internal sealed class FinalJudge(SimulatedWorld world)
         }
     }
 
-    private static bool Holds(SimulatedMember member, SessionId id) => member.Board.Standing.Placement.Holds(member.Id, id);
+    private static bool Holds(SimulatedMember member, SessionId id) => member.Shared.MemberState.Placement.Holds(member.Id, id);
 
     private SimulatedMember HolderOf(SessionId id) => Array.Find(_members, member => Holds(member, id))
         ?? throw new BrokenPromiseException($"nobody holds {id}");
@@ -90,7 +90,7 @@ internal sealed class FinalJudge(SimulatedWorld world)
     private void WhatWasAcknowledgedIsThere()
     {
         var live = LiveIds().ToDictionary(
-            world.History.Origin, id => HolderOf(id).Board.Sessions.TryGet(id, out var handle) ? handle.State : SessionState.Empty);
+            world.History.Origin, id => HolderOf(id).Shared.Sessions.TryGet(id, out var handle) ? handle.State : SessionState.Empty);
         var (ended, looked) = (EndedOrigins(), 0);
         foreach (var commit in world.History.Commits.Where(commit => commit.IsPromised()))
         {
@@ -144,18 +144,18 @@ internal sealed class FinalJudge(SimulatedWorld world)
     private IEnumerable<SessionId> LiveIds() => _members.SelectMany(LiveIds).Distinct();
 
     private static IEnumerable<SessionId> LiveIds(SimulatedMember member) =>
-        member.Board.Sessions.All.Select(session => session.Id).Where(id => LiveContent(member, id) is not null);
+        member.Shared.Sessions.All.Select(session => session.Id).Where(id => LiveContent(member, id) is not null);
 
     private static SessionEnd? EndOf(SimulatedMember member, SessionId id) =>
-        member.Board.Sessions.TryGet(id, out var handle) ? handle.State.End : null;
+        member.Shared.Sessions.TryGet(id, out var handle) ? handle.State.End : null;
 
     private static string Has(SimulatedMember member, SessionId id) =>
-        member.Board.Sessions.TryGet(id, out var handle) ? $"has {handle.State}" : "has nothing of it";
+        member.Shared.Sessions.TryGet(id, out var handle) ? $"has {handle.State}" : "has nothing of it";
 
     // No tombstones and no access times: what a reader sees, and the stamps that say which write it is.
     public static SessionState? LiveContent(SimulatedMember member, SessionId id)
     {
-        if (!member.Board.Sessions.TryGet(id, out var handle) || !SessionHandle.IsLive(handle.State)) return null;
+        if (!member.Shared.Sessions.TryGet(id, out var handle) || !SessionHandle.IsLive(handle.State)) return null;
         var state = handle.State;
         var highest = new Stamp(Stamp.MaxTime, int.MaxValue);
         var live = SessionState.Of(state.Attributes.ForgetRemoved(highest), state.Created, null, state.Properties);

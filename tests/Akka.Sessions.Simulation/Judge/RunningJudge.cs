@@ -44,7 +44,7 @@ internal sealed class RunningJudge(SimulatedWorld world)
         foreach (var commit in Enumerable.Reverse(world.History.Commits).TakeWhile(commit => commit.At > since))
         {
             if (commit.Token is not { } token) continue;
-            foreach (var member in world.Living.Where(member => member.MayServe && member.Board.Applied.Covers([token]) && member.HasReceived(token)))
+            foreach (var member in world.Living.Where(member => member.MayServe && member.Shared.Applied.Covers([token]) && member.HasReceived(token)))
             {
                 // A member that has compared its sessions has not heard of removals, so it never had what is removed by now.
                 if (HiddenWrite(member, commit) is { } hidden && !world.History.IsRemovedSince(hidden)) ReadsItsWrite(member, commit);
@@ -58,10 +58,10 @@ internal sealed class RunningJudge(SimulatedWorld world)
     public void IsNowhere(SimulatedMember member, SessionId id)
     {
         if (world.Notes is null || !world.History.Commits.Exists(commit => commit.Holders.Count > 1 && commit.Pending.Session == id)) return;
-        var standing = member.Board.Standing;
+        var standing = member.Shared.MemberState;
         var holder = world.Living.FirstOrDefault(life => life.ReadySince < world.Time.Now - Acquaintance
             && standing.Placement.Holds(life.Id, id) && standing.View.ReachableOthers.Any(other => other.Id == life.Id)
-            && life.Board.Sessions.TryGet(id, out var handle) && SessionHandle.IsLive(handle.State)
+            && life.Shared.Sessions.TryGet(id, out var handle) && SessionHandle.IsLive(handle.State)
             && !handle.AgeAt(life.Clock.GetMoment(), world.Settings.IdleTimeout).IsDue
             && world.Time.Now - world.History.Begun[world.History.Origin(id)] > Acquaintance);
         if (holder is not null) throw new BrokenPromiseException($"{world.NameOf(member.Id)} calls {id} unknown, and {world.NameOf(holder.Id)} has it");
@@ -78,7 +78,7 @@ internal sealed class RunningJudge(SimulatedWorld world)
         var isKnown = world.History.Commits.Exists(
             commit => commit.At < early && commit.IsAcknowledged && commit.Holders.Count > 1 && commit.Pending.Session == id);
         var holder = world.Living.FirstOrDefault(life => life != member && life.AwakeSince < early && life.ReadySince < early
-            && life.Board.Sessions.TryGet(id, out var handle) && SessionHandle.IsLive(handle.State) && !life.Board.Sessions.IsPartial(handle)
+            && life.Shared.Sessions.TryGet(id, out var handle) && SessionHandle.IsLive(handle.State) && !life.Shared.Sessions.IsPartial(handle)
             && !handle.AgeAt(life.Clock.GetMoment(), world.Settings.IdleTimeout).IsDue);
         if (isKnown && holder is not null)
             throw new BrokenPromiseException($"{world.NameOf(member.Id)} does not find {id}, and {world.NameOf(holder.Id)} has it");
@@ -89,7 +89,7 @@ internal sealed class RunningJudge(SimulatedWorld world)
     {
         if (!receipt.IsSatisfied || commit.Pending.ReachableOnly || receipt.Applied.Count > 0) return;
         if (receipt.Level is not (CommitLevel.One or CommitLevel.All)) return;
-        var standing = commit.By.BeforeDismissal ?? commit.By.Board.Standing;
+        var standing = commit.By.BeforeDismissal ?? commit.By.Shared.MemberState;
         var other = world.Living.FirstOrDefault(life => life != commit.By && life.ReadySince < commit.At - Acquaintance
             && standing.Placement.Holds(life.Id, commit.Pending.Session)
             && standing.View.TryFind(life.Id, out var member) && member.CountsInLevels);
@@ -132,7 +132,7 @@ internal sealed class RunningJudge(SimulatedWorld world)
     {
         foreach (var member in world.Living.Where(member => member != by && member.MayServe))
         {
-            var mayUse = member.Board.Sessions.TryGet(id, out var handle) && !handle.State.IsEmpty
+            var mayUse = member.Shared.Sessions.TryGet(id, out var handle) && !handle.State.IsEmpty
                 ? SessionHandle.IsLive(handle.State) && !handle.MayBeEnding(member.Clock.GetMoment(), world.Settings.IdleTimeout)
                 : !member.Manager.Group.IsVotedOn(id);
             if (mayUse)
@@ -143,7 +143,7 @@ internal sealed class RunningJudge(SimulatedWorld world)
     // It died with the member that wrote it, before anyone else had it: nobody acknowledges an end by time.
     private bool IsUnheard(TimedEnd end, SimulatedMember by) =>
         !end.By.Survives(asEnd: true) && !world.Living.Any(member => member != by
-            && member.Board.Sessions.TryGet(end.Id, out var handle) && handle.State.IsEnded);
+            && member.Shared.Sessions.TryGet(end.Id, out var handle) && handle.State.IsEnded);
 
     // Requests are held back for the end while it is under way, for half of the hold at least. One that goes on then, since the end was
     // lost for so long, may change the id, and a change of id beats the end.
@@ -155,7 +155,7 @@ internal sealed class RunningJudge(SimulatedWorld world)
         var known = SessionState.Empty;
         foreach (var member in world.Living)
         {
-            if (member.Board.Sessions.TryGet(id, out var handle)) known = SessionState.Merge(known, handle.State.Content);
+            if (member.Shared.Sessions.TryGet(id, out var handle)) known = SessionState.Merge(known, handle.State.Content);
         }
 
         return known;
@@ -186,9 +186,9 @@ internal sealed class RunningJudge(SimulatedWorld world)
         for (var hops = 0; hops < SessionRequest.MaxHops; hops++)
         {
             // Ended and forgotten, or its removal forgotten: that was known to everyone long ago.
-            if (!member.Board.Sessions.TryGet(id, out var handle)) return hops > 0 || !member.Board.Sessions.Buckets.IsWhole(Buckets.Of(id));
+            if (!member.Shared.Sessions.TryGet(id, out var handle)) return hops > 0 || !member.Shared.Sessions.Buckets.IsWhole(Buckets.Of(id));
             // Readers ask others first.
-            if (member.Board.Sessions.IsPartial(handle)) return true;
+            if (member.Shared.Sessions.IsPartial(handle)) return true;
             if (handle.State.End is { Reason: not SessionEndReason.Moved }) return true;
             if (handle.State.End?.Move is not { } move)
                 return HasAtLeast(handle.State, written) || isMerging || (hops > 0 && !world.History.HasChangeTo(id, member));
@@ -211,7 +211,7 @@ internal sealed class RunningJudge(SimulatedWorld world)
 
     private bool Reaches(SimulatedMember member, SimulatedMember other) =>
         other.IsAlive && world.Network.IsConnected(member.Id.Address, other.Id.Address)
-        && member.Board.Standing.View.TryFind(other.Id, out var seen) && seen.IsReachable;
+        && member.Shared.MemberState.View.TryFind(other.Id, out var seen) && seen.IsReachable;
 
     private string Describe(Written written, Commit commit) =>
         $"{(written.IsRemoval ? "removal" : "write")} of {written.Name} in {written.Id} under {written.Stamp}, "

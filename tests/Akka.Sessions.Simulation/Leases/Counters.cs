@@ -19,7 +19,7 @@ internal sealed class Counters(SimulatedWorld world)
     public int Acknowledged => _updates.Count(update => update.IsAcknowledged);
 
     public static string[] Read(SimulatedMember member, SessionId session) =>
-        member.Board.Sessions.TryGet(session, out var handle) && handle.State.Attributes.TryGetValue(Name, out var value)
+        member.Shared.Sessions.TryGet(session, out var handle) && handle.State.Attributes.TryGetValue(Name, out var value)
             ? Encoding.ASCII.GetString(value.Span).Split(' ')
             : [];
 
@@ -29,11 +29,11 @@ internal sealed class Counters(SimulatedWorld world)
         if (read is [] && _updates.Exists(earlier => earlier.Session == session && earlier.IsAcknowledged)) _begunTwice.Add(session);
         var update = new Update($"{_updates.Count}", session, member, world.Time.Now, new(CommitLevel.Majority))
         {
-            IsOfRemoved = !world.Cluster.IsMember(member.Id) && member.Board.Counted > 0,
+            IsOfRemoved = !world.Cluster.IsMember(member.Id) && member.Shared.Counted > 0,
             IsOfSecondCounter = _begunTwice.Contains(session),
         };
         _updates.Add(update);
-        member.Board.Sessions.TryGet(session, out var handle);
+        member.Shared.Sessions.TryGet(session, out var handle);
         var changes = new SessionChanges
         {
             Attributes = new Dictionary<string, byte[]?> { [Name] = Encoding.ASCII.GetBytes(string.Join(' ', read.Append(update.Name))) },

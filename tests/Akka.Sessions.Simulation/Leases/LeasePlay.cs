@@ -97,7 +97,7 @@ internal sealed class LeasePlay
         member.Deliver(new TokenRequest(wish.Written, arrived));
         Await(member, () => arrived.Task.IsCompleted, () =>
         {
-            if (member.Board.Applied.Covers(wish.Written)) Use(member, session, wish);
+            if (member.Shared.Applied.Covers(wish.Written)) Use(member, session, wish);
             else GiveBack(member, session, wish, written: null);
         });
     }

@@ -68,7 +68,7 @@ internal sealed class RemovalPlay
     {
         foreach (var id in _visitors.Sessions.Keys.Where(_ => _world.Random.Next(3) == 0).ToArray())
         {
-            if (!member.Board.Sessions.TryGet(id, out var handle) || handle.State.IsEnded) continue;
+            if (!member.Shared.Sessions.TryGet(id, out var handle) || handle.State.IsEnded) continue;
             if (_world.Random.Next(6) == 0) _visitors.Invalidate(member, handle);
             else _visitors.Write(member, id, handle);
         }

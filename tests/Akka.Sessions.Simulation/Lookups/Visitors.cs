@@ -101,7 +101,7 @@ internal sealed class Visitors(SimulatedWorld world)
 
     private static SessionHandle? Open(SimulatedMember member, SessionId id, bool isAll)
     {
-        var sessions = member.Board.Sessions;
+        var sessions = member.Shared.Sessions;
         if (!sessions.TryGet(id, out var handle) || handle.State.IsEmpty || (!isAll && sessions.IsPartial(handle))) return null;
         sessions.Touch(handle, member.Clock.GetMoment());
         return handle;

@@ -99,7 +99,7 @@ internal sealed class FaultPlan(SimulatedWorld world)
     // One node lives on at least, or there would be nothing to keep what was promised.
     private void Crash(SimulatedNode node)
     {
-        if (world.Living.Count(life => life.Board.Standing.IsReady) < 2 || !MayLoseSome()) return;
+        if (world.Living.Count(life => life.Shared.MemberState.IsReady) < 2 || !MayLoseSome()) return;
         // All at once but one of those that hold the same.
         SimulatedNode[] lost = world.Notes is null ? [node] : [.. world.Nodes.OrderBy(_ => _random.Next()).Take(_random.Next(1, world.Settings.Copies))];
         foreach (var one in lost)

@@ -10,7 +10,7 @@ internal sealed class GracefulShutdown(SimulatedWorld world, SimulatedNode node,
     public void Begin(Action gone)
     {
         life.IsDraining = true;
-        life.Board.IsStopping = true;
+        life.Shared.IsStopping = true;
         // What was begun before is still served.
         world.Time.After(world.Settings.CommitTimeout, () =>
         {
@@ -36,7 +36,7 @@ internal sealed class GracefulShutdown(SimulatedWorld world, SimulatedNode node,
     // From now on every reachable member answers for what this one has committed.
     private void HandOver()
     {
-        var heirs = life.Board.Standing.View.ReachableOthers.Select(member => world.Cluster.Find(member.Id))
+        var heirs = life.Shared.MemberState.View.ReachableOthers.Select(member => world.Cluster.Find(member.Id))
             .OfType<SimulatedMember>().ToArray();
         foreach (var commit in world.History.Commits.Where(commit => commit.By == life)) commit.Holders.AddRange(heirs);
     }

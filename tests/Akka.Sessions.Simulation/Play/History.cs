@@ -124,7 +124,7 @@ internal sealed class History
 
     /// <summary>Whether some member has remembered the end of that id for long enough.</summary>
     public bool IsForgotten(SessionId id) =>
-        Known.TryGetValue(id, out var members) && members.Exists(member => !member.Board.Sessions.TryGet(id, out _));
+        Known.TryGetValue(id, out var members) && members.Exists(member => !member.Shared.Sessions.TryGet(id, out _));
 
     /// <summary>The first id that the session had: its changes of id do not make it another.</summary>
     public SessionId Origin(SessionId id)

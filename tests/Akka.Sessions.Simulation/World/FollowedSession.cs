@@ -15,7 +15,7 @@ internal sealed class FollowedSession(SimulatedWorld world, string hash)
     /// <summary>To be called after each event.</summary>
     public void Look()
     {
-        _id ??= world.Living.SelectMany(member => member.Board.Sessions.All).FirstOrDefault(session => $"{session.Id}" == hash)?.Id;
+        _id ??= world.Living.SelectMany(member => member.Shared.Sessions.All).FirstOrDefault(session => $"{session.Id}" == hash)?.Id;
         if (_id is not { } id) return;
         foreach (var member in world.Living)
         {
@@ -28,9 +28,9 @@ internal sealed class FollowedSession(SimulatedWorld world, string hash)
 
     private string Describe(SimulatedMember member, SessionId id)
     {
-        var isHolder = member.Board.Standing.Placement.Holds(member.Id, id);
-        var isWhole = member.Board.Sessions.Buckets.IsWhole(Buckets.Of(id));
-        if (!member.Board.Sessions.TryGet(id, out var session)) return $"nothing{(isHolder ? ", as holder" : "")}{(isWhole ? " of all there is" : "")}";
+        var isHolder = member.Shared.MemberState.Placement.Holds(member.Id, id);
+        var isWhole = member.Shared.Sessions.Buckets.IsWhole(Buckets.Of(id));
+        if (!member.Shared.Sessions.TryGet(id, out var session)) return $"nothing{(isHolder ? ", as holder" : "")}{(isWhole ? " of all there is" : "")}";
         var attributes = session.State.Attributes.LiveNames.Order(StringComparer.Ordinal).Select(name =>
         {
             session.State.Attributes.TryGetValue(name, out var value);
@@ -38,7 +38,7 @@ internal sealed class FollowedSession(SimulatedWorld world, string hash)
         });
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{(isHolder ? "as holder" : "as guest")}{(member.Board.Sessions.IsPartial(session) ? " a part" : "")}{(session.IsVotedOn ? ", voted on" : "")}: ")
+            $"{(isHolder ? "as holder" : "as guest")}{(member.Shared.Sessions.IsPartial(session) ? " a part" : "")}{(session.IsVotedOn ? ", voted on" : "")}: ")
             + $"{session.State} ({string.Join(' ', attributes)})"
             + $" created {session.State.Created:mm:ss.fff}, idle {session.State.IdleTimeout}, absolute {session.State.AbsoluteTimeout}, of {session.State.Principal}";
     }

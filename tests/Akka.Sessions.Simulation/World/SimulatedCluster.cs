@@ -10,7 +10,7 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
     // As long as a member may be silent.
     private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(3);
 
-    private readonly Dictionary<MemberId, MemberStanding> _members = [];
+    private readonly Dictionary<MemberId, MemberPhase> _members = [];
     private readonly Dictionary<MemberId, SimulatedMember> _lives = [];
     private readonly HashSet<(string Observer, MemberId Suspect)> _suspects = [];
 
@@ -40,7 +40,7 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
                 return;
             }
 
-            _members[life.Id] = MemberStanding.Joining;
+            _members[life.Id] = MemberPhase.Joining;
             Announce();
             world.Time.After(Convergence + world.Soon(800), () => WhenWhole(() => Promote(life)));
         });
@@ -67,7 +67,7 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
     /// <summary>One that was removed hears of it. Its cluster ends, and says of one member after the other that it is gone.</summary>
     public void Dismiss(SimulatedMember life)
     {
-        life.BeforeDismissal = life.Board.Standing;
+        life.BeforeDismissal = life.Shared.MemberState;
         var left = life.BeforeDismissal.View.Others.ToList();
         life.Deliver(new MembersChanged([.. left], IsMember: true));
         while (left.Count > 0)
@@ -81,7 +81,7 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
     public void Leave(MemberId leaving) => WhenWhole(() =>
     {
         if (!_members.ContainsKey(leaving)) return;
-        _members[leaving] = MemberStanding.Leaving;
+        _members[leaving] = MemberPhase.Leaving;
         Announce();
         world.Time.After(world.Between(500, 1500), () => WhenWhole(() => Remove(leaving)));
     });
@@ -122,7 +122,7 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
 
     public bool IsMember(MemberId member) => _members.ContainsKey(member);
 
-    public bool IsLeaving(MemberId member) => _members.TryGetValue(member, out var standing) && standing is MemberStanding.Leaving;
+    public bool IsLeaving(MemberId member) => _members.TryGetValue(member, out var standing) && standing is MemberPhase.Leaving;
 
     private void Look(SimulatedNode observer, SimulatedNode subject)
     {
@@ -135,7 +135,7 @@ internal sealed class SimulatedCluster(SimulatedWorld world)
     private void Promote(SimulatedMember life)
     {
         if (!life.IsAlive || !_members.ContainsKey(life.Id)) return;
-        _members[life.Id] = MemberStanding.Up;
+        _members[life.Id] = MemberPhase.Up;
         Announce();
     }
 

@@ -8,7 +8,7 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
     private readonly Mailbox _manager;
     private readonly Mailbox _pool;
     private readonly Offers _offers;
-    private readonly SessionSurroundings _sessions;
+    private readonly SessionContext _sessions;
     private readonly Fragments _fragments;
     private TimeSpan _pausedUntil;
 
@@ -24,17 +24,17 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
         _mailboxes = new(world.Random);
         Id = id;
         Clock = clock;
-        Board = new(id)
+        Shared = new(id)
         {
-            Former = former is null ? [] : [.. former.Board.Former, new(former.Board.Sessions, former.Board.Contact)],
-            StandingChanged = standing => ReadySince = standing.IsReady ? ReadySince ?? world.Time.Now : null,
+            Former = former is null ? [] : [.. former.Shared.Former, new(former.Shared.Sessions, former.Shared.Contact)],
+            MemberStateChanged = standing => ReadySince = standing.IsReady ? ReadySince ?? world.Time.Now : null,
         };
         settings ??= world.Settings;
         var log = world.LogOf(id);
         _fragments = new(id, world.Random.NextInt64());
-        _sessions = new(id.Incarnation, this, Board.Sessions, settings, clock);
+        _sessions = new(id.Incarnation, this, Shared.Sessions, settings, clock);
         _offers = new(id, settings.Replication.BatchSize, this);
-        var surroundings = new ManagerSurroundings(id, ProtocolVersion.Current, settings, Board, clock, log, world.Random.NextInt64);
+        var surroundings = new ManagerContext(id, ProtocolVersion.Current, settings, Shared, clock, log, world.Random.NextInt64);
         Manager = new(surroundings, this, _sessions, _offers);
         _manager = new(message => Manager.Receive(((Told)message).Message, ((Told)message).From));
         // What waits for a thread of the pool comes later than what is told at once.
@@ -49,7 +49,7 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
 
     public MemberClock Clock { get; }
 
-    public ManagerBoard Board { get; }
+    public SharedNodeState Shared { get; }
 
     public ManagerProtocol Manager { get; }
 
@@ -62,7 +62,7 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
     public SimulatedMember? Next { get; set; }
 
     /// <summary>What it knew before it heard that it was removed; <see langword="null"/> until then.</summary>
-    public Standing? BeforeDismissal { get; set; }
+    public MemberState? BeforeDismissal { get; set; }
 
     /// <summary>The true time.</summary>
     public TimeSpan Now => _world.Time.Now;
@@ -70,7 +70,7 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
     /// <summary>Asked to leave: no client comes here any more.</summary>
     public bool IsDraining { get; set; }
 
-    public bool MayServe => IsAlive && !IsDraining && Board.Standing.IsReady && _world.Time.Now >= _pausedUntil;
+    public bool MayServe => IsAlive && !IsDraining && Shared.MemberState.IsReady && _world.Time.Now >= _pausedUntil;
 
     /// <summary>When it stood still last, and went on.</summary>
     public TimeSpan AwakeSince => _pausedUntil;
@@ -189,7 +189,7 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
     }
 
     // Whoever writes has seen what was there, whatever any clock says: every write is on top of it.
-    private bool IsAsWritten(SessionPiece piece) => !Board.Sessions.TryGet(piece.Id, out var handle) || handle.State.IsEnded
+    private bool IsAsWritten(SessionPiece piece) => !Shared.Sessions.TryGet(piece.Id, out var handle) || handle.State.IsEnded
         || Enumerable.Range(0, piece.State.Attributes.Count).All(at =>
             handle.State.Attributes.StampOf(piece.State.Attributes.NameAt(at)) == piece.State.Attributes.CellAt(at).Stamp);
 
@@ -205,7 +205,7 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
         }
 
         return hidden?.GroupBy(request => request.Piece.Id)
-            .FirstOrDefault(waiting => Board.Sessions.TryGet(waiting.Key, out var handle) && !handle.State.IsEnded
+            .FirstOrDefault(waiting => Shared.Sessions.TryGet(waiting.Key, out var handle) && !handle.State.IsEnded
                 && Digest(waiting.Key, waiting.Aggregate(handle.State, (state, request) => SessionState.Merge(state, request.Piece.State)))
                 != Digest(waiting.Key, handle.State))
             ?.First();

@@ -101,7 +101,7 @@ internal sealed class SimulatedWorld
         var id = new MemberId(node.Address, (Random.Next() << 12) | ++_lives);
         node.Life = former.Next = new SimulatedMember(this, id, former.Clock, former);
         Trace.Note(
-            id, $"goes on with what {NameOf(former.Id)} held, in contact last at {former.Board.Contact?.At.Uptime.TotalSeconds:0.000} s");
+            id, $"goes on with what {NameOf(former.Id)} held, in contact last at {former.Shared.Contact?.At.Uptime.TotalSeconds:0.000} s");
         Cluster.Join(node.Life);
     }
 
@@ -125,10 +125,10 @@ internal sealed class SimulatedWorld
 
     private bool IsWhole(SimulatedMember life)
     {
-        var (standing, buckets) = (life.Board.Standing, life.Board.Sessions.Buckets);
+        var (standing, buckets) = (life.Shared.MemberState, life.Shared.Sessions.Buckets);
         return standing.View.ReachableOthers.Length == Nodes.Count - 1 && life.Manager.Group.Streams.HasEverything
             && buckets.Ours.All(buckets.IsWhole)
-            && Nodes.All(node => standing.Placement.Of(node.Life!.Id).SequenceEqual(node.Life.Board.Sessions.Buckets.Ours));
+            && Nodes.All(node => standing.Placement.Of(node.Life!.Id).SequenceEqual(node.Life.Shared.Sessions.Buckets.Ours));
     }
 
     public TimeSpan Soon(int milliseconds) => Between(0, milliseconds);

@@ -7,7 +7,7 @@ public sealed class CacheSizeLimitTests
     private const long Most = 1000;
 
     private readonly Heap _heap = new();
-    private readonly MemoryRoom _memory = new();
+    private readonly MemoryBudget _memory = new();
     private readonly CacheSizeLimit _room = new();
     private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
 

@@ -9,9 +9,9 @@ public sealed class AskedMembersTests
 
     private readonly ManagerInMemory _a = new();
 
-    private IEnumerable<MemberId> Reachable => _a.Board.Standing.View.ReachableOthers.Select(member => member.Id);
+    private IEnumerable<MemberId> Reachable => _a.Shared.MemberState.View.ReachableOthers.Select(member => member.Id);
 
-    private bool IsLinked => _a.Board.Standing.IsLinked;
+    private bool IsLinked => _a.Shared.MemberState.IsLinked;
 
     [Fact]
     public void A_member_whose_connection_was_lost_is_asked_at_once_and_unreachable_until_it_answers()

@@ -10,7 +10,7 @@ public sealed class DrainTests
 
     public DrainTests()
     {
-        _a.Board.DrainOrdered = _orders.Add;
+        _a.Shared.DrainOrdered = _orders.Add;
         _a.See(new ViewMember(B), new ViewMember(C));
         _a.Tick();
     }
@@ -18,11 +18,11 @@ public sealed class DrainTests
     [Fact]
     public void An_order_is_obeyed_from_the_member_that_says_it_and_from_nobody_else()
     {
-        var refused = _a.Board.Counters[Figure.RefusedMessages];
+        var refused = _a.Shared.Counters[NodeMetric.RefusedMessages];
         _a.Tell(new DrainOrder(B, Drain: true), C);
         _a.Tell(new DrainOrder(B, Drain: true), from: null);
         Assert.Empty(_orders);
-        Assert.Equal(refused + 2, _a.Board.Counters[Figure.RefusedMessages]);
+        Assert.Equal(refused + 2, _a.Shared.Counters[NodeMetric.RefusedMessages]);
 
         _a.Tell(new DrainOrder(B, Drain: true), B);
         _a.Tell(new DrainOrder(C, Drain: false), C);
@@ -70,11 +70,11 @@ public sealed class DrainTests
     {
         Assert.Equal([false], Told());
 
-        _a.Board.IsDrained = true;
+        _a.Shared.IsDrained = true;
         for (var tick = 0; tick < 10; tick++) _a.Tick();
         Assert.Equal([false, true], Told());
 
-        _a.Board.IsDrained = false;
+        _a.Shared.IsDrained = false;
         for (var tick = 0; tick < 10; tick++) _a.Tick();
         Assert.Equal([false, true, false], Told());
     }
@@ -119,7 +119,7 @@ public sealed class DrainTests
 
     private void Note(params MemberNote[] notes) => _a.Tell(new NotesChanged(notes));
 
-    private bool IsDrained(MemberId member) => _a.Board.Peers.Single(peer => peer.Member == member).IsDrained;
+    private bool IsDrained(MemberId member) => _a.Shared.Peers.Single(peer => peer.Member == member).IsDrained;
 
     private bool Ask(MemberId member)
     {

@@ -19,7 +19,7 @@ public sealed class HostileMemberTests
         _a.Tick();
     }
 
-    private long Refused => _a.Board.Counters[Figure.RefusedMessages];
+    private long Refused => _a.Shared.Counters[NodeMetric.RefusedMessages];
 
     [Fact]
     public void In_the_name_of_another_nobody_is_believed()
@@ -34,12 +34,12 @@ public sealed class HostileMemberTests
         _a.Tell(new LeaseQuestion(C, 1, 0, 0), from: null);
 
         Assert.Equal(8, Refused);
-        Assert.Equal(0, _a.Board.Peers.Single(peer => peer.Member == C).Ahead);
-        Assert.False(_a.Board.Standing.View.Members.Single(member => member.Id == C).IsRefused);
+        Assert.Equal(0, _a.Shared.Peers.Single(peer => peer.Member == C).Ahead);
+        Assert.False(_a.Shared.MemberState.View.Members.Single(member => member.Id == C).IsRefused);
 
         _a.Tell(new Cursors(C, 7, []), C);
         _a.Tick();
-        Assert.Equal(7, _a.Board.Peers.Single(peer => peer.Member == C).Ahead);
+        Assert.Equal(7, _a.Shared.Peers.Single(peer => peer.Member == C).Ahead);
         Assert.Equal(8, Refused);
     }
 
@@ -54,7 +54,7 @@ public sealed class HostileMemberTests
                 new Fragment(B, 1, part, 2, manifest, whole.AsMemory()[(part * 20)..(part == 0 ? 20 : whole.Length)]), B);
 
         Assert.Equal(1, Refused);
-        Assert.False(_a.Board.Sessions.TryGet(Pieces.Id(1), out _));
+        Assert.False(_a.Shared.Sessions.TryGet(Pieces.Id(1), out _));
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class HostileMemberTests
         _a.Tell(new Cursors(D, 7, []), from: null);
 
         Assert.Equal(0, Refused);
-        Assert.Equal(0, _a.Board.Peers.Sum(peer => peer.Ahead));
+        Assert.Equal(0, _a.Shared.Peers.Sum(peer => peer.Ahead));
     }
 
     [Fact]
@@ -72,16 +72,16 @@ public sealed class HostileMemberTests
     {
         _a.Tell(BatchOf(StreamOfC, 1, "forged"), B);
         Assert.Equal(1, Refused);
-        Assert.False(_a.Board.Sessions.TryGet(Pieces.Id(1), out _));
+        Assert.False(_a.Shared.Sessions.TryGet(Pieces.Id(1), out _));
 
         _a.See(new ViewMember(B));
         _a.Tell(BatchOf(StreamOfC, 1, "forged"), B);
         Assert.Equal(2, Refused);
-        Assert.False(_a.Board.Sessions.TryGet(Pieces.Id(1), out _));
+        Assert.False(_a.Shared.Sessions.TryGet(Pieces.Id(1), out _));
 
         // Nobody knows any more where the last ones come from.
         _a.Tell(BatchOf(StreamOfC, 1, "late"));
-        Assert.True(_a.Board.Sessions.TryGet(Pieces.Id(1), out _));
+        Assert.True(_a.Shared.Sessions.TryGet(Pieces.Id(1), out _));
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class HostileMemberTests
         _a.Tell(BatchOf(StreamOfB, 2, "good"), B);
 
         Assert.Equal(2, Refused);
-        Assert.True(_a.Board.Sessions.TryGet(Pieces.Id(1), out _));
+        Assert.True(_a.Shared.Sessions.TryGet(Pieces.Id(1), out _));
     }
 
     [Theory]
@@ -117,7 +117,7 @@ public sealed class HostileMemberTests
         _a.Tick();
 
         Assert.InRange(_a.SentTo<Cursors>(B).Last().Streams.Count, 2, 300);
-        Assert.False(_a.Board.Sessions.TryGet(Pieces.Id(1), out _));
+        Assert.False(_a.Shared.Sessions.TryGet(Pieces.Id(1), out _));
     }
 
     [Fact]

@@ -35,9 +35,9 @@ public sealed class IdSecretTests
     [Fact]
     public void The_oldest_secret_counts_and_outlives_its_member_and_none_does_beside_an_earlier_release()
     {
-        var board = new ManagerBoard(A);
-        var surroundings = new ManagerSurroundings(
-            A, ProtocolVersion.Current, SettingsTests.Read(""), board, new FakeTimeProvider(), NullLogger.Instance, () => 7);
+        var shared = new SharedNodeState(A);
+        var surroundings = new ManagerContext(
+            A, ProtocolVersion.Current, SettingsTests.Read(""), shared, new FakeTimeProvider(), NullLogger.Instance, () => 7);
         var notes = new MemberNotes(surroundings with { IdSecret = "2" }, new ManagerInMemory());
         notes.OnChanged(new([new(B, IsDrained: false) { IdSecret = "1" }, new(C, IsDrained: false)]));
 
@@ -46,7 +46,7 @@ public sealed class IdSecretTests
         string? SecretWith(params MemberId[] others)
         {
             notes.OnTime(isUp: true, ours: [], View(others));
-            return board.IdSecret;
+            return shared.IdSecret;
         }
     }
 }

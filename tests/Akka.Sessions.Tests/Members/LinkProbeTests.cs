@@ -48,7 +48,7 @@ public sealed class LinkProbeTests
 
     [Fact]
     public void One_that_is_leaving_is_not_waited_for() =>
-        Assert.True(_probe.IsLinked(View(new ViewMember(B, MemberStanding.Leaving))));
+        Assert.True(_probe.IsLinked(View(new ViewMember(B, MemberPhase.Leaving))));
 
     [Fact]
     public void A_member_that_left_proves_itself_anew()

@@ -17,7 +17,7 @@ public sealed class NoClusterTests : ILogger
     {
         _a.Tick(after: Long);
 
-        Assert.Contains(_said, line => line.Contains($"{_a.Board.Standing.View.Self.Address} has no seed nodes", StringComparison.Ordinal));
+        Assert.Contains(_said, line => line.Contains($"{_a.Shared.MemberState.View.Self.Address} has no seed nodes", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class NoClusterTests : ILogger
         node.Tick(after: Long);
 
         var said = Assert.Single(_said, line => line.Contains(seeds, StringComparison.Ordinal));
-        Assert.Contains(node.Board.Standing.View.Self.Address, said, StringComparison.Ordinal);
+        Assert.Contains(node.Shared.MemberState.View.Self.Address, said, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -59,8 +59,8 @@ public sealed class NoClusterTests : ILogger
     public void A_node_that_is_not_ready_any_more_says_why()
     {
         _a.See();
-        _a.Board.Standing = _a.Board.Standing with { IsTransferred = true, IsLinked = true };
-        _a.Board.Awaited = "the node at 10.0.0.9 has sessions";
+        _a.Shared.MemberState = _a.Shared.MemberState with { IsTransferred = true, IsLinked = true };
+        _a.Shared.Awaited = "the node at 10.0.0.9 has sessions";
 
         _a.Tick(after: TimeSpan.FromSeconds(1));
 
@@ -74,7 +74,7 @@ public sealed class NoClusterTests : ILogger
     public void So_does_one_that_was_never_ready()
     {
         _a.See();
-        _a.Board.Awaited = "the node at 10.0.0.9 has sessions";
+        _a.Shared.Awaited = "the node at 10.0.0.9 has sessions";
         _a.Tick();
         _said.Clear();
 
@@ -92,7 +92,7 @@ public sealed class NoClusterTests : ILogger
         Assert.DoesNotContain("8 of 8", Missing(sharesIn: 8), StringComparison.Ordinal);
 
         static string Missing(int sharesIn) =>
-            Assert.Single(Standing.MissingOf(isUp: true, isTransferred: false, isLinked: true, awaited: null, sharesIn, shares: 8));
+            Assert.Single(MemberState.MissingOf(isUp: true, isTransferred: false, isLinked: true, awaited: null, sharesIn, shares: 8));
     }
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;

@@ -59,7 +59,7 @@ public sealed class RemovedMemberTests : ILeaseWaiter
 
         _a.Forget(after: TimeSpan.FromMinutes(21));
 
-        Assert.False(_a.Board.Sessions.HasEnded(Id));
+        Assert.False(_a.Shared.Sessions.HasEnded(Id));
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class RemovedMemberTests : ILeaseWaiter
         _a.Forget();
         _a.Forget(after: TimeSpan.FromHours(1));
 
-        Assert.True(_a.Board.Sessions.HasEnded(Id));
+        Assert.True(_a.Shared.Sessions.HasEnded(Id));
     }
 
     [Fact]

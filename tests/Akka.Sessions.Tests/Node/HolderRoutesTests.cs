@@ -12,9 +12,9 @@ public sealed class HolderRoutesTests
     [Fact]
     public void Where_every_node_has_every_session_no_other_one_is_better()
     {
-        var board = Board(Members[0], Placement.Everywhere);
+        var shared = Shared(Members[0], Placement.Everywhere);
 
-        Assert.Null(HolderRoutes.Elsewhere(board, SessionId.New(), present: "node2"));
+        Assert.Null(HolderRoutes.Elsewhere(shared, SessionId.New(), present: "node2"));
     }
 
     [Fact]
@@ -22,71 +22,71 @@ public sealed class HolderRoutesTests
     {
         var (session, holders) = Placed();
 
-        Assert.Null(HolderRoutes.Elsewhere(Board(holders[1]), session, present: RouteOf(holders[0])));
+        Assert.Null(HolderRoutes.Elsewhere(Shared(holders[1]), session, present: RouteOf(holders[0])));
     }
 
     [Fact]
     public void A_session_of_others_goes_to_its_first_holder_unless_its_browser_knows_one_of_them()
     {
         var (session, holders) = Placed();
-        var board = Board(Other(holders));
+        var shared = Shared(Other(holders));
 
-        Assert.Equal(RouteOf(holders[0]), HolderRoutes.Elsewhere(board, session, present: null));
-        Assert.Equal(RouteOf(holders[0]), HolderRoutes.Elsewhere(board, session, present: RouteOf(board.Standing.View.Self)));
-        Assert.Equal(RouteOf(holders[1]), HolderRoutes.Elsewhere(board, session, present: RouteOf(holders[1])));
+        Assert.Equal(RouteOf(holders[0]), HolderRoutes.Elsewhere(shared, session, present: null));
+        Assert.Equal(RouteOf(holders[0]), HolderRoutes.Elsewhere(shared, session, present: RouteOf(shared.MemberState.View.Self)));
+        Assert.Equal(RouteOf(holders[1]), HolderRoutes.Elsewhere(shared, session, present: RouteOf(holders[1])));
     }
 
     [Fact]
     public void A_holder_that_takes_no_requests_is_left_out()
     {
         var (session, holders) = Placed();
-        var board = Board(Other(holders));
+        var shared = Shared(Other(holders));
 
-        board.Peers = [.. board.Peers.Select(peer => peer.Member == holders[0] ? peer with { Route = null } : peer)];
-        Assert.Equal(RouteOf(holders[1]), HolderRoutes.Elsewhere(board, session, present: RouteOf(holders[0])));
+        shared.Peers = [.. shared.Peers.Select(peer => peer.Member == holders[0] ? peer with { Route = null } : peer)];
+        Assert.Equal(RouteOf(holders[1]), HolderRoutes.Elsewhere(shared, session, present: RouteOf(holders[0])));
 
-        board.Peers = [];
-        Assert.Null(HolderRoutes.Elsewhere(board, session, present: RouteOf(holders[0])));
+        shared.Peers = [];
+        Assert.Null(HolderRoutes.Elsewhere(shared, session, present: RouteOf(holders[0])));
     }
 
     [Fact]
     public void A_holder_that_is_drained_sends_its_browsers_to_another()
     {
         var (session, holders) = Placed();
-        var board = Board(holders[0]);
-        board.IsDrained = true;
+        var shared = Shared(holders[0]);
+        shared.IsDrained = true;
 
-        Assert.Equal(RouteOf(holders[1]), HolderRoutes.Elsewhere(board, session, present: RouteOf(holders[0])));
+        Assert.Equal(RouteOf(holders[1]), HolderRoutes.Elsewhere(shared, session, present: RouteOf(holders[0])));
     }
 
     [Fact]
     public void A_session_with_changes_that_are_only_here_stays_here()
     {
         var (session, holders) = Placed();
-        var board = Board(Other(holders));
+        var shared = Shared(Other(holders));
         var handle = new SessionHandle(session);
-        board.Sessions.Add(handle);
-        Assert.NotNull(HolderRoutes.Elsewhere(board, session, present: null));
+        shared.Sessions.Add(handle);
+        Assert.NotNull(HolderRoutes.Elsewhere(shared, session, present: null));
 
         var changes = new Dictionary<string, byte[]?> { ["seen"] = [1] };
         handle.ReplaceDeferred(seen: null, DeferredAttributes.Of(earlier: null, changes, AttributeSet.Empty));
 
-        Assert.Null(HolderRoutes.Elsewhere(board, session, present: null));
+        Assert.Null(HolderRoutes.Elsewhere(shared, session, present: null));
     }
 
     [Fact]
     public void A_node_tells_its_route_when_it_is_first_ready_and_not_again()
     {
         var port = new ManagerInMemory();
-        var board = new ManagerBoard(Members[0]);
+        var shared = new SharedNodeState(Members[0]);
         var settings = SettingsTests.Read("") with { Route = "node1" };
         var notes = new MemberNotes(
-            new(Members[0], ProtocolVersion.Current, settings, board, new FakeTimeProvider(), NullLogger.Instance, () => 7), port);
+            new(Members[0], ProtocolVersion.Current, settings, shared, new FakeTimeProvider(), NullLogger.Instance, () => 7), port);
 
         foreach (var isReady in new[] { false, true, false, true })
         {
-            board.Standing = board.Standing with { IsUp = isReady, IsTransferred = isReady, IsLinked = isReady };
-            notes.OnTime(isUp: true, ours: [], board.Standing.View);
+            shared.MemberState = shared.MemberState with { IsUp = isReady, IsTransferred = isReady, IsLinked = isReady };
+            notes.OnTime(isUp: true, ours: [], shared.MemberState.View);
         }
 
         Assert.Equal([null, "node1"], port.Notes.Select(note => note.Route));
@@ -101,7 +101,7 @@ public sealed class HolderRoutesTests
             manager.See(new ViewMember(SomeMembers.B, IsReachable: isReachable));
             manager.Tell(new NotesChanged([MemberNote.Read(note.Write())!]));
             manager.Tick();
-            return manager.Board.Peers.Single().Route;
+            return manager.Shared.Peers.Single().Route;
         }
 
         var note = new MemberNote(SomeMembers.B, IsDrained: false) { Route = "node2" };
@@ -122,16 +122,16 @@ public sealed class HolderRoutesTests
 
     private static string RouteOf(MemberId member) => $"node{member.Incarnation}";
 
-    private static ManagerBoard Board(MemberId self, Placement? placement = null) => new(self)
+    private static SharedNodeState Shared(MemberId self, Placement? placement = null) => new(self)
     {
-        Standing = new(new View(self, Members.Select(member => new ViewMember(member))), IsUp: true, IsTransferred: true, IsLinked: true)
+        MemberState = new(new View(self, Members.Select(member => new ViewMember(member))), IsUp: true, IsTransferred: true, IsLinked: true)
         {
             Placement = placement ?? Placement.On(Members, copies: 2),
         },
         Peers =
         [
             .. Members.Where(member => member != self).Select(
-                member => new PeerFigures(member, default, default, IsDrained: false, IsLagging: false) { Route = RouteOf(member) }),
+                member => new PeerLag(member, default, default, IsDrained: false, IsLagging: false) { Route = RouteOf(member) }),
         ],
     };
 }

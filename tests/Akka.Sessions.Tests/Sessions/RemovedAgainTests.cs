@@ -36,7 +36,7 @@ public sealed class RemovedAgainTests
         Tell(2, "user", After(30_000));
 
         Assert.Empty(_a.Offered);
-        Assert.True(_a.Board.Sessions.TryGet(Id, out var session));
+        Assert.True(_a.Shared.Sessions.TryGet(Id, out var session));
         Assert.Equal(["cart", "user"], session.State.Attributes.LiveNames);
     }
 

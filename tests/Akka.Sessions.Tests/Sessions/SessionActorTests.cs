@@ -11,14 +11,14 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
     private readonly SessionHandles _handles = new();
     private readonly TestKit.TestProbe _manager;
     private readonly TestKit.TestProbe _replicator;
-    private readonly SessionSurroundings _surroundings;
+    private readonly SessionContext _surroundings;
 
     public SessionActorTests()
         : base("akka { logger-startup-timeout = 2 m, test { startup-timeout = 2 m, single-expect-default = 2 m, default-timeout = 2 m } }")
     {
         _manager = CreateTestProbe();
         _replicator = CreateTestProbe();
-        _surroundings = new SessionSurroundings(
+        _surroundings = new SessionContext(
             Writer, new ProbePort(_manager.Ref, _replicator.Ref), _handles, SettingsTests.Read(Limits), Clock);
         SessionDispatcher.AddTo(Sys);
         // As the manager does: an actor at the top of a system starts only when its guardian comes to it.
@@ -250,7 +250,7 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
 
     private sealed class Parent : ReceiveActor
     {
-        public Parent(SessionEntry session, SessionSurroundings surroundings) => Receive<string>(_ =>
+        public Parent(SessionEntry session, SessionContext surroundings) => Receive<string>(_ =>
         {
             session.Start(Context, surroundings);
             Sender.Tell("started");

@@ -17,7 +17,7 @@ public sealed class SessionsHereTests
         a.TellAtOnce(wanted);
 
         Assert.Equal(7, wanted.Count(request => request.Commit.Task.Exception?.InnerException is TooManySessionsException));
-        Assert.Equal((3, 3), (a.Board.Sessions.LiveCount, a.Board.Sessions.MostLive));
+        Assert.Equal((3, 3), (a.Shared.Sessions.LiveCount, a.Shared.Sessions.MostLive));
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class SessionsHereTests
         a.Tell(Creation("one"));
 
         Assert.IsType<SessionLimitException>(refused.Commit.Task.Exception?.InnerException);
-        Assert.Equal(1, a.Board.Sessions.LiveCount);
+        Assert.Equal(1, a.Shared.Sessions.LiveCount);
     }
 
     [Fact]
@@ -43,12 +43,12 @@ public sealed class SessionsHereTests
         var kept = Creation("one") with { Id = SessionId.OfApplication("prices") };
 
         a.Tell(kept);
-        Assert.True(a.Board.Sessions.TryGet(kept.Id, out var handle) && SessionHandle.IsLive(handle.State));
-        Assert.Equal((1, 1, 1), (a.Board.Sessions.LiveCount, a.Board.Sessions.MostLive, a.Board.Counters[Figure.Created]));
+        Assert.True(a.Shared.Sessions.TryGet(kept.Id, out var handle) && SessionHandle.IsLive(handle.State));
+        Assert.Equal((1, 1, 1), (a.Shared.Sessions.LiveCount, a.Shared.Sessions.MostLive, a.Shared.Counters[NodeMetric.Created]));
 
         a.Tell(new InvalidateRequest(kept.Id, new(), new PendingCommit(CommitLevel.None)));
         Assert.True(handle.State.IsEnded);
-        Assert.Equal((1, 0), (a.Board.Sessions.LiveCount, a.Board.Counters[Figure.Invalidated]));
+        Assert.Equal((1, 0), (a.Shared.Sessions.LiveCount, a.Shared.Counters[NodeMetric.Invalidated]));
     }
 
     [Fact]

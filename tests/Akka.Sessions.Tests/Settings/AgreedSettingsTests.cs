@@ -19,7 +19,7 @@ public sealed class AgreedSettingsTests
         _a.Tick();
         _a.Tell(new NotesChanged([new(B, IsDrained: false) { Settings = FirstDefaults }]));
 
-        Assert.Empty(_a.Board.Standing.Differences);
+        Assert.Empty(_a.Shared.MemberState.Differences);
         Assert.Empty(AgreedSettings.Compare(FirstDefaults, A, Assert.Single(_a.Notes).Settings));
     }
 
@@ -29,6 +29,6 @@ public sealed class AgreedSettingsTests
         var lower = AgreedSettings.Of(SettingsTests.Read("max-attribute-size = 2 MiB")).Where(AgreedSettings.IsRaised);
         _a.Tell(new NotesChanged([new(B, IsDrained: false) { Raised = [.. lower] }]));
 
-        Assert.Equal([new("akka.sessions.max-attribute-size", "8388608", B, "2097152")], _a.Board.Standing.Differences);
+        Assert.Equal([new("akka.sessions.max-attribute-size", "8388608", B, "2097152")], _a.Shared.MemberState.Differences);
     }
 }

@@ -91,13 +91,13 @@ public sealed class HolderRouteTests
     }
 
     private static bool Holds(WebNode node, Browser browser) =>
-        node.Manager is SessionManager { Current: { } current } && current.Board.Standing.Placement.Holds(current.Self, browser.SessionId);
+        node.Manager is SessionManager { Current: { } current } && current.Shared.MemberState.Placement.Holds(current.Self, browser.SessionId);
 
     private static bool IsSessionCookie(Microsoft.Net.Http.Headers.SetCookieHeaderValue cookie) =>
         cookie.Name == AkkaSessionsOptions.DefaultCookieName;
 
     private static bool KnowsAllRoutes(WebNode node) =>
-        node.Manager is SessionManager { Current.Board.Peers: { Count: 3 } peers } && peers.All(peer => peer.Route is not null);
+        node.Manager is SessionManager { Current.Shared.Peers: { Count: 3 } peers } && peers.All(peer => peer.Route is not null);
 
     private static Task<WebApp> StartAsync(string? route, string holder) => WebApp.StartAsync(
         app => app.UseAkkaSessions().Run(http => http.Request.Path == "/write" ? CountAsync(http) : Task.CompletedTask),

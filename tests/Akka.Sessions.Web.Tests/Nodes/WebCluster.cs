@@ -61,6 +61,6 @@ internal sealed class WebCluster : IAsyncDisposable
 
     // A node is counted by the commits of the others a moment after it is ready.
     private static bool IsReady(WebNode node, int members) =>
-        node.Manager is SessionManager { Status: { IsReady: true } status, Current.Board.Counted: var counted }
+        node.Manager is SessionManager { Status: { IsReady: true } status, Current.Shared.Counted: var counted }
             && status.Members.Count == members && counted == members - 1;
 }

@@ -8,7 +8,7 @@ namespace Akka.Sessions.Holders;
 /// How far a node has come into the cluster. No view has exiting nodes, because they have handed over before. A node that is down keeps
 /// its standing until it is removed, and is unreachable.
 /// </summary>
-internal enum MemberStanding
+internal enum MemberPhase
 {
     /// <summary>It is known, and batches are kept for it, but no commit level counts it.</summary>
     Joining,
@@ -25,20 +25,20 @@ internal enum MemberStanding
 
 /// <summary>One member as this node sees it now.</summary>
 /// <param name="Id">The member.</param>
-/// <param name="Standing">How far it has come into the cluster.</param>
+/// <param name="Phase">How far it has come into the cluster.</param>
 /// <param name="IsReachable">
 /// False if the failure detector of some member doubts it, or if its connection with this one was lost and it does not answer.
 /// </param>
 /// <param name="IsRefused">It has another protocol version or context, so it is left out of acknowledgements, levels, transfer and
 /// lookups.</param>
 internal readonly record struct ViewMember(
-    MemberId Id, MemberStanding Standing = MemberStanding.Up, bool IsReachable = true, bool IsRefused = false)
+    MemberId Id, MemberPhase Phase = MemberPhase.Up, bool IsReachable = true, bool IsRefused = false)
 {
     /// <summary>Whether commit levels count it.</summary>
-    public bool CountsInLevels => !IsRefused && Standing != MemberStanding.Joining;
+    public bool CountsInLevels => !IsRefused && Phase != MemberPhase.Joining;
 
     /// <summary>Whether majorities count it.</summary>
-    public bool CountsInMajority => !IsRefused && Standing is MemberStanding.Up or MemberStanding.Leaving;
+    public bool CountsInMajority => !IsRefused && Phase is MemberPhase.Up or MemberPhase.Leaving;
 }
 
 /// <summary>The members at one moment, this one included, in the order of their ids. Immutable.</summary>
@@ -52,7 +52,7 @@ internal sealed class View
     public View(MemberId self, IEnumerable<ViewMember> members, bool isOut = false)
     {
         (Self, IsOut) = (self, isOut);
-        _members = [.. members.Append(new(self, MemberStanding.Joining)).DistinctBy(m => m.Id).OrderBy(m => m.Id)];
+        _members = [.. members.Append(new(self, MemberPhase.Joining)).DistinctBy(m => m.Id).OrderBy(m => m.Id)];
         for (var i = 0; i < _members.Length; i++)
         {
             if (SharesIncarnation(i)) _members[i] = _members[i] with { IsRefused = true };
@@ -60,7 +60,7 @@ internal sealed class View
 
         Others = [.. _members.Where(m => m.Id != self && !m.IsRefused)];
         ReachableOthers = [.. Others.Where(m => m.IsReachable)];
-        Leaving = [.. ReachableOthers.Where(m => m.Standing is MemberStanding.Leaving)];
+        Leaving = [.. ReachableOthers.Where(m => m.Phase is MemberPhase.Leaving)];
     }
 
     public MemberId Self { get; }
@@ -69,7 +69,7 @@ internal sealed class View
     public bool IsOut { get; }
 
     /// <summary>No cluster has let this member in yet, so there may be members that it doesn't know.</summary>
-    public bool IsJoining => !IsOut && TryFind(Self, out var self) && self.Standing is MemberStanding.Joining;
+    public bool IsJoining => !IsOut && TryFind(Self, out var self) && self.Phase is MemberPhase.Joining;
 
     public ImmutableArray<ViewMember> Members => ImmutableCollectionsMarshal.AsImmutableArray(_members);
 

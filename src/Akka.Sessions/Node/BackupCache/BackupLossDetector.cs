@@ -41,7 +41,7 @@ internal sealed class BackupLossDetector(BackupMarkers marks)
     /// <param name="timeout">The timeout of each call.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     public async Task<BackupLoss> LookAsync(
-        Standing standing, bool isLast, TimeSpan now, TimeSpan timeout, CancellationToken cancellationToken)
+        MemberState standing, bool isLast, TimeSpan now, TimeSpan timeout, CancellationToken cancellationToken)
     {
         IsLost |= !await marks.AreThereAsync(timeout, cancellationToken);
         marks.Forget(member => !standing.View.Contains(member));

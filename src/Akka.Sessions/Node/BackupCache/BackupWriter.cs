@@ -19,7 +19,7 @@ internal sealed class BackupWriter
     // Longer than the cluster needs to notice that a member cannot be reached.
     private static readonly TimeSpan Remembered = TimeSpan.FromSeconds(20);
 
-    private readonly ManagerSurroundings _node;
+    private readonly ManagerContext _node;
     private readonly BackupEntryWriter _entries;
     private readonly ChangedSessions _changes = new();
     private readonly PendingBackups _waiting;
@@ -34,7 +34,7 @@ internal sealed class BackupWriter
     /// <param name="node">The node whose sessions are written.</param>
     /// <param name="calls">Calls the cache.</param>
     /// <param name="period">The time between two rounds.</param>
-    public BackupWriter(ManagerSurroundings node, BackupCacheClient calls, TimeSpan period)
+    public BackupWriter(ManagerContext node, BackupCacheClient calls, TimeSpan period)
     {
         _node = node;
         _entries = new(node.Settings.Context, node.Settings.IdleTimeout, calls, node.Clock);
@@ -42,7 +42,7 @@ internal sealed class BackupWriter
         _writers = new(node.Self, period);
         _losses = new(new(node.Settings.Context, node.Self, calls));
         _renewedAt = node.Clock.GetUptime();
-        node.Board.Sessions.Changes = _changes;
+        node.Shared.Sessions.Changes = _changes;
     }
 
     /// <summary>Whether the last attempt to write failed, or the cache has lost sessions that have not been written again.</summary>
@@ -86,11 +86,11 @@ internal sealed class BackupWriter
     {
         _waiting.RemoveForgotten(now);
         foreach (var session in _changes.Take()) Add(session, now);
-        var standing = _node.Board.Standing;
+        var standing = _node.Shared.MemberState;
         _writers.Note(_losses.WritersIn(standing.View), standing.Placement, now);
         if (now - _renewedAt < _node.Settings.AccessInterval) return;
         var moment = _node.Clock.GetMoment();
-        foreach (var session in _node.Board.Sessions.All)
+        foreach (var session in _node.Shared.Sessions.All)
         {
             if (SessionHandle.IsLive(session.State)
                 && BackupLifetimes.IsToRenew(session.Id, session.AgeAt(moment, _node.Settings.IdleTimeout), _renewedAt, now)
@@ -115,15 +115,15 @@ internal sealed class BackupWriter
     // This node had what was lost, so all its sessions count as changed. Even ended ones: they may live in an older copy of the cache.
     private async Task LookForLossesAsync(bool isLast, TimeSpan now, TimeSpan callTimeout, CancellationToken cancellationToken)
     {
-        var loss = await _losses.LookAsync(_node.Board.Standing, isLast, now, callTimeout, cancellationToken);
+        var loss = await _losses.LookAsync(_node.Shared.MemberState, isLast, now, callTimeout, cancellationToken);
         if (loss is BackupLoss.None) return;
         if (loss is BackupLoss.Lost)
         {
             _isFailing = true;
-            _node.Log.CacheHasLost(_node.Board.Sessions.LiveCount);
+            _node.Log.CacheHasLost(_node.Shared.Sessions.LiveCount);
         }
 
-        foreach (var session in _node.Board.Sessions.All.Where(session => !session.State.IsEmpty)) Add(session, now);
+        foreach (var session in _node.Shared.Sessions.All.Where(session => !session.State.IsEmpty)) Add(session, now);
     }
 
     // Changes that other members should write are forgotten when those have had the time, unless the cache accepted none.
@@ -144,7 +144,7 @@ internal sealed class BackupWriter
 
     // It has gone from here, because only other members hold it. What is known of it may be out of date: it may even have ended since.
     private bool IsLeftToOthers(PendingBackup waiting) => waiting.Session is { } session
-        && !(_node.Board.Sessions.TryGet(waiting.Id, out var here) && ReferenceEquals(here, session));
+        && !(_node.Shared.Sessions.TryGet(waiting.Id, out var here) && ReferenceEquals(here, session));
 
     // If the cache refuses one session, the others are still written. If it accepts none at all, the rest waits for the next round.
     private async Task WriteAsync(List<PendingBackup> sessions, bool isLast, TimeSpan now, CancellationToken cancellationToken)
@@ -194,9 +194,9 @@ internal sealed class BackupWriter
         if (_isFailing && !isFailing) _node.Log.CacheWrittenAgain();
         else if (!_isFailing && failure is not null) _node.Log.CacheNotWritten(unwritten, failure);
         // A member without this cache does not write what it sends.
-        var mayComeFromNonWriters = _losses.HasNonWriters && !_node.Board.Standing.Placement.IsEverywhere;
+        var mayComeFromNonWriters = _losses.HasNonWriters && !_node.Shared.MemberState.Placement.IsEverywhere;
         (_isFailing, _changes.AreWritten) = (isFailing, takesAny && !mayComeFromNonWriters);
-        _node.Board.Counters[Figure.CacheWaiting] = unwritten;
+        _node.Shared.Counters[NodeMetric.CacheWaiting] = unwritten;
         if (!takesAny) _tookNoneUntil = now;
         else _hasGivenUp = false;
     }

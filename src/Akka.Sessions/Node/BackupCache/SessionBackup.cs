@@ -12,7 +12,7 @@ internal sealed class SessionBackup
     // To write what is left, when the node has handed over and has served its last requests.
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly ManagerSurroundings _node;
+    private readonly ManagerContext _node;
     private readonly IActorRef _manager;
     private readonly BackupCacheClient _calls;
     private readonly BackupWriter _writer;
@@ -22,7 +22,7 @@ internal sealed class SessionBackup
     private volatile bool _isAbandoned;
     private int _isUnread;
 
-    public SessionBackup(ManagerSurroundings node, IActorRef manager, ISessionCache cache)
+    public SessionBackup(ManagerContext node, IActorRef manager, ISessionCache cache)
     {
         (_node, _manager) = (node, manager);
         _calls = new(cache, node.Clock);

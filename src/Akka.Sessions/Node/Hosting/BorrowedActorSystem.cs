@@ -38,7 +38,7 @@ internal sealed class BorrowedActorSystem(ActorSystem system, IHostApplicationLi
         var stopping = new Lazy<Task>(StopServerAsync);
         // Akka.NET goes on to the next phase after 5 s.
         foreach (var phase in PhasesBeforeLeaving) shutdown.AddTask(phase, "finish-requests", FinishAsync);
-        node.Board.LeaveOrdered = () => _ = Task.Run(StopAsTold);
+        node.Shared.LeaveOrdered = () => _ = Task.Run(StopAsTold);
 
         async Task<Done> FinishAsync()
         {

@@ -123,7 +123,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         {
             var list = ListOf(place ?? plan.Place, SystemRequirements.ClusterOf(system).SelfAddress);
             node = SessionNode.Start(system, plan.Settings, clock, loggers, plan.ProtocolVersion, restartState, plan.Keys, list.Addresses);
-            if (plan.Source is OwnedActorSystem) node.Board.ForeignNodeMet = member => LeaveForeignCluster(node, member);
+            if (plan.Source is OwnedActorSystem) node.Shared.ForeignNodeMet = member => LeaveForeignCluster(node, member);
             lock (_gate)
             {
                 _life ??= new(plan.Recovery, LifecycleTimeouts.Of(plan.Settings, node.ClusterSettings.SeedNodeTimeout));
@@ -161,7 +161,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         Update(node, life =>
         {
             if (life.WillRestart && node.EndCause is not EndCause.Left)
-                _log.Returning(node.Self, node.EndReason, node.Board.Sessions.LiveCount);
+                _log.Returning(node.Self, node.EndReason, node.Shared.Sessions.LiveCount);
             return life.OnEnded(node.EndCause, clock.GetUptime());
         });
     }
@@ -181,10 +181,10 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     private void Publish()
     {
         manager.WillRestart = _life.WillRestart;
-        var (board, wasExpecting) = (Node.Board, Node.Board.IsExpecting);
-        (board.Awaited, board.Missing, board.MayLackSessions) = _life.Absences;
+        var (shared, wasExpecting) = (Node.Shared, Node.Shared.IsExpecting);
+        (shared.Awaited, shared.Missing, shared.MayLackSessions) = _life.Absences;
         // The manager decides about readiness after each message.
-        if (wasExpecting && !board.IsExpecting) Node.Actor.Tell(Signal.Wake, ActorRefs.NoSender);
+        if (wasExpecting && !shared.IsExpecting) Node.Actor.Tell(Signal.Wake, ActorRefs.NoSender);
     }
 
     private void Perform(NodeStep step, ActorSystem system, SessionNode node, Exception? cause)

@@ -55,7 +55,7 @@ internal sealed class SessionsHostedService(
         }
 
         if (plan.Settings.StopHostWhenDowned) _ = StopHostAfterAsync(runner.WhenFailed);
-        _ = new SessionMeter(meters, () => runner.Node.Board);
+        _ = new SessionMeter(meters, () => runner.Node.Shared);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -160,16 +160,16 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
     {
         Member[] holders = [.. _state.Members.Where(HoldsSessions).Order(Member.AgeOrdering).Reverse()];
         var isIn = holders.Any(member => member.UniqueAddress.Equals(_cluster.SelfUniqueAddress) && Stays(member));
-        var board = node.Board;
+        var shared = node.Shared;
         return new(
             isIn ? ClusterMembers.IdOf(holders[^1].UniqueAddress) : null,
             [.. holders.Select(member => ClusterMembers.IdOf(member.UniqueAddress))],
             _state.Members.Select(member => member.Address.ToString()).ToHashSet(StringComparer.Ordinal),
-            board.Sessions.LiveCount + board.Former.Sum(life => life.Sessions.LiveCount))
+            shared.Sessions.LiveCount + shared.Former.Sum(life => life.Sessions.LiveCount))
         {
             Reachable = [.. holders.Except(_state.Unreachable).Where(Stays).Select(member => member.Address.ToString())],
-            IsReady = board.Standing.IsReady,
-            IsBringing = board.Former.Count > 0 || board.Standing.HasWhatOthersLack,
+            IsReady = shared.MemberState.IsReady,
+            IsBringing = shared.Former.Count > 0 || shared.MemberState.HasWhatOthersLack,
         };
     }
 

@@ -55,7 +55,7 @@ internal static class SessionActivities
     public static void Concluded(this Activity? span, CommitReceipt receipt) => span?
         .SetTag(LevelTag, receipt.Level.ToString()).SetTag(SatisfiedTag, receipt.IsSatisfied).SetTag(MissingTag, receipt.Missing.Count);
 
-    public static void Concluded(this Activity span, Standing standing)
+    public static void Concluded(this Activity span, MemberState standing)
     {
         span.SetTag(PagesTag, standing.Transfer.Pages).SetTag(PayloadTag, standing.Transfer.Bytes);
         if (!standing.IsTransferred) span.SetStatus(ActivityStatusCode.Error, "The node ended before all sessions had arrived");
@@ -77,7 +77,7 @@ internal sealed class TransferSpan(MemberId self)
     private Activity? _span;
 
     /// <summary>Called by the manager, and once more on another thread when this life of the node ends.</summary>
-    public void OnStanding(Standing standing)
+    public void OnMemberState(MemberState standing)
     {
         if (!standing.IsUp || standing.IsTransferred) Interlocked.Exchange(ref _span, null)?.Concluded(standing);
         else if (standing.View.Others.Length > 0) _span ??= SessionActivities.Transfer(self);

@@ -18,19 +18,19 @@ internal sealed class SessionMeter
     private static readonly double[] CommitSeconds =
         [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-    private readonly Func<ManagerBoard> _current;
+    private readonly Func<SharedNodeState> _current;
 
     /// <param name="meters">Creates the meter.</param>
     /// <param name="current">The board of the present life; all lives share their counters.</param>
-    public SessionMeter(IMeterFactory meters, Func<ManagerBoard> current)
+    public SessionMeter(IMeterFactory meters, Func<SharedNodeState> current)
     {
         _current = current;
         var (meter, counters) = (meters.Create(Name), current().Counters);
-        foreach (var figure in Figure.All) Show(meter, figure, () => counters[figure]);
+        foreach (var figure in NodeMetric.All) Show(meter, figure, () => counters[figure]);
         meter.CreateObservableUpDownCounter(
             "akka.sessions.active", () => _current().Sessions.LiveCount, "{session}", "Live sessions on this node");
         meter.CreateObservableUpDownCounter(
-            "akka.sessions.share", () => ShareOf.Board(_current()), "{session}", "Live sessions that this node counts for the cluster");
+            "akka.sessions.share", () => ShareOf.Shared(_current()), "{session}", "Live sessions that this node counts for the cluster");
         meter.CreateObservableGauge(
             "akka.sessions.life.longest", () => counters.LongestLife.TotalSeconds, "s", "The longest life of a session ended here");
         meter.CreateObservableGauge(
@@ -50,14 +50,14 @@ internal sealed class SessionMeter
             new InstrumentAdvice<double> { HistogramBucketBoundaries = CommitSeconds });
     }
 
-    private static Instrument Show(Meter meter, Figure figure, Func<long> value) => figure.IsGauge
+    private static Instrument Show(Meter meter, NodeMetric figure, Func<long> value) => figure.IsGauge
         ? meter.CreateObservableGauge(figure.Name, value, figure.Unit, figure.Description)
         : meter.CreateObservableCounter(figure.Name, value, figure.Unit, figure.Description);
 
     private static IEnumerable<Measurement<long>> RefusedAttributes(SessionCounters counters) =>
         counters.RefusedAttributes.Select(refused => new Measurement<long>(refused.Value, Tag(LimitTag, refused.Key)));
 
-    private IEnumerable<Measurement<long>> Peers(Func<PeerFigures, long> value) =>
+    private IEnumerable<Measurement<long>> Peers(Func<PeerLag, long> value) =>
         _current().Peers.Select(peer => new Measurement<long>(value(peer), Tag(PeerTag, peer.Member.Address)));
 
     private static IEnumerable<Measurement<long>> Measure(

@@ -5,11 +5,11 @@ namespace Akka.Sessions.Telemetry;
 /// </summary>
 internal static class ShareOf
 {
-    public static int Board(ManagerBoard board)
+    public static int Shared(SharedNodeState shared)
     {
-        var (placement, view) = (board.Standing.Placement, board.Standing.View);
-        if (placement.IsEverywhere) return board.Standing.IsOldest ? board.Sessions.LiveCount : 0;
-        return board.Sessions.LiveIn(Enumerable.Range(0, Buckets.Count).Where(bucket => FirstOf(bucket) == view.Self));
+        var (placement, view) = (shared.MemberState.Placement, shared.MemberState.View);
+        if (placement.IsEverywhere) return shared.MemberState.IsOldest ? shared.Sessions.LiveCount : 0;
+        return shared.Sessions.LiveIn(Enumerable.Range(0, Buckets.Count).Where(bucket => FirstOf(bucket) == view.Self));
 
         MemberId? FirstOf(int bucket)
         {

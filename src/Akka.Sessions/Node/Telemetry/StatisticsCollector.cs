@@ -3,54 +3,54 @@ namespace Akka.Sessions.Telemetry;
 /// <summary>Collects the figures of a node from where they are counted.</summary>
 internal static class StatisticsCollector
 {
-    public static SessionStatistics Board(ManagerBoard board)
+    public static SessionStatistics Shared(SharedNodeState shared)
     {
-        var (counters, traffic, transfer) = (board.Counters, board.Counters.Traffic.Counts, board.Standing.Transfer);
+        var (counters, traffic, transfer) = (shared.Counters, shared.Counters.Traffic.Counts, shared.MemberState.Transfer);
         return new()
         {
-            Active = board.Sessions.LiveCount,
-            MostActive = board.Sessions.MostLive,
-            Created = counters[Figure.Created],
-            Expired = counters[Figure.Expired],
-            Invalidated = counters[Figure.Invalidated],
-            IdChanges = counters[Figure.IdChanges],
-            Rejected = counters[Figure.Rejected],
+            Active = shared.Sessions.LiveCount,
+            MostActive = shared.Sessions.MostLive,
+            Created = counters[NodeMetric.Created],
+            Expired = counters[NodeMetric.Expired],
+            Invalidated = counters[NodeMetric.Invalidated],
+            IdChanges = counters[NodeMetric.IdChanges],
+            Rejected = counters[NodeMetric.Rejected],
             RefusedAttributes = new Dictionary<string, long>(counters.RefusedAttributes, StringComparer.Ordinal),
             LongestLife = counters.LongestLife,
             AverageLife = counters.AverageLife,
-            DroppedEvents = counters[Figure.DroppedEvents],
-            LookupsNotAsked = counters[Figure.LookupsNotAsked],
-            RefusedMessages = counters[Figure.RefusedMessages],
-            RefusedGreetings = counters[Figure.RefusedGreetings],
-            RefusedLeases = counters[Figure.RefusedLeases],
-            SentAccesses = counters[Figure.SentAccesses],
-            Gaps = counters[Figure.Gaps],
-            RepairsAsked = counters[Figure.RepairsAsked],
-            RepairsServed = counters[Figure.RepairsServed],
-            RetainedBytes = counters[Figure.RetainedBytes],
-            Tombstones = (int)counters[Figure.Tombstones],
-            WritesFromTheFuture = counters[Figure.WritesFromTheFuture],
-            DifferingSettings = board.Standing.Differences.Count,
-            IsTransferred = board.Standing.HasAllCopies,
+            DroppedEvents = counters[NodeMetric.DroppedEvents],
+            LookupsNotAsked = counters[NodeMetric.LookupsNotAsked],
+            RefusedMessages = counters[NodeMetric.RefusedMessages],
+            RefusedGreetings = counters[NodeMetric.RefusedGreetings],
+            RefusedLeases = counters[NodeMetric.RefusedLeases],
+            SentAccesses = counters[NodeMetric.SentAccesses],
+            Gaps = counters[NodeMetric.Gaps],
+            RepairsAsked = counters[NodeMetric.RepairsAsked],
+            RepairsServed = counters[NodeMetric.RepairsServed],
+            RetainedBytes = counters[NodeMetric.RetainedBytes],
+            Tombstones = (int)counters[NodeMetric.Tombstones],
+            WritesFromTheFuture = counters[NodeMetric.WritesFromTheFuture],
+            DifferingSettings = shared.MemberState.Differences.Count,
+            IsTransferred = shared.MemberState.HasAllCopies,
             TransferSharesIn = transfer.SharesIn,
             TransferShares = transfer.Shares,
             TransferPages = transfer.Pages,
             TransferBytes = transfer.Bytes,
-            DigestsCompared = counters[Figure.DigestsCompared],
-            DigestsDiffering = counters[Figure.DigestsDiffering],
+            DigestsCompared = counters[NodeMetric.DigestsCompared],
+            DigestsDiffering = counters[NodeMetric.DigestsDiffering],
             Messages = traffic.GroupBy(count => count.Kind, StringComparer.Ordinal).ToDictionary(
                 kind => kind.Key,
                 kind => new MessageCount(kind.Sum(count => count.Sent), kind.Sum(count => count.Received)),
                 StringComparer.Ordinal),
             BytesIn = traffic.Sum(count => count.BytesReceived),
             BytesOut = traffic.Sum(count => count.BytesSent),
-            Peers = [.. board.Peers.Select(peer => Peer(
+            Peers = [.. shared.Peers.Select(peer => Peer(
                 peer, [.. traffic.Where(count => count.Peer == peer.Member)], counters.Traffic.PublishedTo(peer.Member)))],
         };
     }
 
     private static PeerStatistics Peer(
-        PeerFigures peer, TrafficCount[] traffic, (long Messages, long Bytes) published) => new(
+        PeerLag peer, TrafficCount[] traffic, (long Messages, long Bytes) published) => new(
         peer.Member,
         peer.Behind,
         peer.Ahead,

@@ -13,7 +13,7 @@ internal sealed class Comparisons : GroupPart
     private readonly Action<DigestStep.Done> _done;
     private readonly Equality _equality;
     private readonly DigestSchedule _schedule;
-    private readonly DigestAnswers _answers;
+    private readonly DigestResponder _answers;
     private readonly Func<long> _nextRandom;
 
     // What others have asked while this member joined.
@@ -27,7 +27,7 @@ internal sealed class Comparisons : GroupPart
     /// <param name="equality">Has the reasons to compare.</param>
     /// <param name="done">Called when a comparison that this member has begun is over.</param>
     public Comparisons(
-        GroupSurroundings group,
+        GroupContext group,
         HeldSessions held,
         Completeness completeness,
         Publisher publisher,
@@ -41,7 +41,7 @@ internal sealed class Comparisons : GroupPart
         var digested = new DigestedHandles(Sessions, held);
         var transfer = Settings.Transfer;
         Exchanges = new DigestExchanges(Self, digested, transfer.PageTimeout, _nextRandom(), transfer.PageSize);
-        _answers = new DigestAnswers(Self, digested, transfer.PageSize);
+        _answers = new DigestResponder(Self, digested, transfer.PageSize);
         _schedule = new DigestSchedule(Self, Settings.Replication.DigestInterval, equality);
     }
 
@@ -118,7 +118,7 @@ internal sealed class Comparisons : GroupPart
     {
         if (!_completeness.IsWhole) return;
         // One that is still joining has too few sessions to compare with.
-        foreach (var member in View.ReachableOthers.Where(member => member.Standing is not MemberStanding.Joining).Select(member => member.Id))
+        foreach (var member in View.ReachableOthers.Where(member => member.Phase is not MemberPhase.Joining).Select(member => member.Id))
         {
             if (!Holders.IsMet(member) || !_equality.IsDue(member, Now) || Exchanges.IsOpen(member)) continue;
             _equality.OnBegun(member);

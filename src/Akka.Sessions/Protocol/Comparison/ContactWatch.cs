@@ -35,7 +35,7 @@ internal sealed class ContactWatch(TimeSpan limit, TimeSpan tick, params IEnumer
 
     /// <summary>Returns the addresses of the other nodes whose members have gone without leaving.</summary>
     public static IEnumerable<string> PartedBetween(View before, View view) => before.Others
-        .Where(member => !view.Contains(member.Id) && member is not { Standing: MemberStanding.Leaving, IsReachable: true })
+        .Where(member => !view.Contains(member.Id) && member is not { Phase: MemberPhase.Leaving, IsReachable: true })
         .Select(member => member.Id.Address)
         .Where(address => address != view.Self.Address);
 

@@ -10,7 +10,7 @@ namespace Akka.Sessions.Comparison;
 /// <param name="completeness">Whether this member has all sessions.</param>
 /// <param name="completed">Called once, when all sessions are here.</param>
 internal sealed class Joining(
-    GroupSurroundings group, Comparisons comparisons, MemberStreams streams, Completeness completeness, Action completed) : GroupPart(group)
+    GroupContext group, Comparisons comparisons, MemberStreams streams, Completeness completeness, Action completed) : GroupPart(group)
 {
     // With two, the other member builds a page of one share while this one merges a page of the other share. More would only pile up pages.
     private const int SharesPerMember = 2;
@@ -59,7 +59,7 @@ internal sealed class Joining(
     /// </summary>
     public void ContinueTransfer()
     {
-        if (!(View.TryFind(Self, out var self) && self.Standing is MemberStanding.Up)) return;
+        if (!(View.TryFind(Self, out var self) && self.Phase is MemberPhase.Up)) return;
         if (!_hasBegun && !TryBegin()) return;
         foreach (var share in _shares) share.Conclude(View);
         foreach (var share in _shares) Ask(share);

@@ -11,7 +11,7 @@ namespace Akka.Sessions.Comparison;
 /// <param name="counted">The other members that can acknowledge batches. One that is still getting its sessions has acknowledged none.</param>
 /// <param name="lost">Called when this member has found what was lost here, and may still lack something of sessions that others hold.</param>
 internal sealed class LostBatches(
-    GroupSurroundings group,
+    GroupContext group,
     MemberStreams streams,
     BatchReceiver batches,
     Equality equality,

@@ -6,7 +6,7 @@ namespace Akka.Sessions.Comparison;
 /// compared, so they get it in batches.
 /// </summary>
 internal sealed class Returning(
-    GroupSurroundings group, HeldSessions held, Equality equality, MemberStreams streams, Completeness completeness, Publisher publisher)
+    GroupContext group, HeldSessions held, Equality equality, MemberStreams streams, Completeness completeness, Publisher publisher)
     : GroupPart(group)
 {
     private const int BroughtAtOnce = 1000;
@@ -14,7 +14,7 @@ internal sealed class Returning(
     private readonly ContactWatch _contact = new(
         SurelyRemembered(group.Node.Settings),
         group.Node.Settings.Replication.AnnounceInterval,
-        group.Node.Board.Former.Select(life => life.Contact).OfType<LastContact>());
+        group.Node.Shared.Former.Select(life => life.Contact).OfType<LastContact>());
 
     private IEnumerator<SessionPiece>? _brought;
     private int _broughtCount;
@@ -31,15 +31,15 @@ internal sealed class Returning(
 
     public void NoteContact()
     {
-        var isUp = View.TryFind(Self, out var self) && self.Standing is MemberStanding.Up;
+        var isUp = View.TryFind(Self, out var self) && self.Phase is MemberPhase.Up;
         _contact.OnTick(isUp && streams.HasEverything && View.ReachableOthers.Length == View.Others.Length, Moment);
-        Board.Contact = _contact.Last;
+        Shared.Contact = _contact.Last;
     }
 
     public void MergeFormerLives()
     {
-        if (Board.Former.Count == 0) return;
-        _brought = ToBring(Board.Former, Moment).GetEnumerator();
+        if (Shared.Former.Count == 0) return;
+        _brought = ToBring(Shared.Former, Moment).GetEnumerator();
         MergeNext();
     }
 
@@ -122,7 +122,7 @@ internal sealed class Returning(
     private void OnAllBrought()
     {
         _brought = null;
-        Board.Former = [];
+        Shared.Former = [];
         CompareWithOthers();
         Log.Brought(_broughtCount, Sessions.LiveCount);
         NoteContact();

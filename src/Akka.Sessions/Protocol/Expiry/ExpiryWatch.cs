@@ -6,7 +6,7 @@ namespace Akka.Sessions.Expiry;
 /// </summary>
 internal sealed class ExpiryWatch : GroupPart
 {
-    private const int TicksBetweenLooks = 2;
+    private const int TicksBetweenChecks = 2;
 
     // As many as the first one needs for a vote that comes to nothing, and for the next.
     private const int TicksBeforeSecond = 6;
@@ -17,7 +17,7 @@ internal sealed class ExpiryWatch : GroupPart
     private readonly ExpiryWheel _wheel;
     private readonly SessionExpiry<TaskCompletionSource<bool>> _votes;
 
-    public ExpiryWatch(GroupSurroundings group, HeldSessions held)
+    public ExpiryWatch(GroupContext group, HeldSessions held)
         : base(group)
     {
         _random = group.Node.NextRandom;
@@ -101,8 +101,8 @@ internal sealed class ExpiryWatch : GroupPart
     {
         // The earliest entry counts. When it comes up, the time of the next is found. A day at most, since the time may be infinite.
         var due = Moment.Uptime + (remaining < FarAway ? remaining : FarAway);
-        if (handle.LookTick > _wheel.Tick && handle.LookTick <= _wheel.TickFor(due)) return;
-        handle.LookTick = _wheel.Schedule(handle.Id, due);
+        if (handle.CheckTick > _wheel.Tick && handle.CheckTick <= _wheel.TickFor(due)) return;
+        handle.CheckTick = _wheel.Schedule(handle.Id, due);
     }
 
     // One member asks for the end. All look again a little later, in case that member goes or the vote cannot be held.
@@ -110,7 +110,7 @@ internal sealed class ExpiryWatch : GroupPart
     {
         age = default;
         // The timeout was changed after this entry was made, so another entry counts.
-        if (handle.State.IsEnded || handle.LookTick > _wheel.Tick) return false;
+        if (handle.State.IsEnded || handle.CheckTick > _wheel.Tick) return false;
         if (handle.State.IsEmpty)
         {
             // Its first piece is still waiting to be merged, and may have been idle for long.
@@ -122,7 +122,7 @@ internal sealed class ExpiryWatch : GroupPart
         // It was used since the last look. The cache must hear of that, or it would end the session too early.
         if (!age.IsDue) Sessions.Changes?.Mark(handle);
         // Two that ask at once refuse each other. By chance one of them is first the next time. While somebody asks, that may be the last time.
-        var again = Settings.ExpiryInterval * (handle.IsVotedOn ? 1 : TicksBetweenLooks + (_random() & 1));
+        var again = Settings.ExpiryInterval * (handle.IsVotedOn ? 1 : TicksBetweenChecks + (_random() & 1));
         Schedule(handle, !age.IsDue ? age.Remaining : age.IdleTimeout / 4 < again ? age.IdleTimeout / 4 : again);
         return age.IsDue;
     }

@@ -75,7 +75,7 @@ internal sealed class LeaseHome(
     public void OnTime(TimeSpan now, Func<StreamId, long> hasEveryone)
     {
         if (!_round.IsComplete && now - _round.AskedAt >= limits.Resend) Ask(now);
-        if (now - _toldAt >= limits.Doubt) TellOwners(now);
+        if (now - _toldAt >= limits.OwnerCheckInterval) TellOwners(now);
         _floor.Drop(hasEveryone);
         foreach (var lease in _leases.All)
         {

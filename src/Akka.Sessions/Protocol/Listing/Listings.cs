@@ -5,7 +5,7 @@ namespace Akka.Sessions.Listing;
 /// no session is counted twice. If that member is slow, or does not have all of the bucket yet, the next one is asked. Members that are out
 /// of reach may be back in a moment, so a list that lacks only theirs waits as long as a search does.
 /// </summary>
-internal sealed class Listings(GroupSurroundings group) : GroupPart(group)
+internal sealed class Listings(GroupContext group) : GroupPart(group)
 {
     // Several times as long as a member takes to go through its sessions.
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMilliseconds(250);
@@ -25,7 +25,7 @@ internal sealed class Listings(GroupSurroundings group) : GroupPart(group)
     }
 
     /// <summary>Answers another member. That takes longer than other messages can wait.</summary>
-    public void OnRequest(ListRequest request, MemberId asker) => Board.RunAside(() =>
+    public void OnRequest(ListRequest request, MemberId asker) => Shared.RunAside(() =>
     {
         try
         {

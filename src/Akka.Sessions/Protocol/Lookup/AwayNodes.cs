@@ -28,7 +28,7 @@ internal sealed class AwayNodes
     {
         foreach (var address in ContactWatch.PartedBetween(before, view)) _since[address] = now;
         // Every member knows of one that is up, and asks it. It does not call an id unknown before it has merged what it brings.
-        foreach (var member in view.Others.Where(member => member.Standing is MemberStanding.Up)) _since.Remove(member.Id.Address);
+        foreach (var member in view.Others.Where(member => member.Phase is MemberPhase.Up)) _since.Remove(member.Id.Address);
     }
 
     public void OnTime(Moment now)

@@ -14,24 +14,24 @@ internal sealed class Lookups : GroupPart
     private readonly MemberStreams _streams;
     private readonly Completeness _completeness;
     private readonly Publisher _publisher;
-    private readonly Trust _trust;
+    private readonly SenderValidator _validator;
     private Placement _former = Placement.Everywhere;
     private DateTimeOffset? _lastTick;
 
     public Lookups(
-        GroupSurroundings group, HeldSessions held, MemberStreams streams, Completeness completeness, Publisher publisher, Trust trust)
+        GroupContext group, HeldSessions held, MemberStreams streams, Completeness completeness, Publisher publisher, SenderValidator validator)
         : base(group)
     {
-        (_held, _streams, _completeness, _publisher, _trust) = (held, streams, completeness, publisher, trust);
+        (_held, _streams, _completeness, _publisher, _validator) = (held, streams, completeness, publisher, validator);
         _searches = new(Settings.Lookup.Limits, CandidatesFor, Ask);
         _tokenWaits = new(group, streams);
-        _away = new(Returning.SurelyRemembered(Settings), Board.Former.Select(life => life.Contact).OfType<LastContact>(), Moment);
+        _away = new(Returning.SurelyRemembered(Settings), Shared.Former.Select(life => life.Contact).OfType<LastContact>(), Moment);
     }
 
     /// <summary>The number of searches for which nobody was asked, because there were too many.</summary>
     public long NotAsked => _searches.NotAsked;
 
-    private bool IsAnyNodeAway => _away.IsAny || Board.MayLackSessions;
+    private bool IsAnyNodeAway => _away.IsAny || Shared.MayLackSessions;
 
     public void OnSearch(SearchRequest request)
     {
@@ -71,7 +71,7 @@ internal sealed class Lookups : GroupPart
     public void OnView(View before)
     {
         _away.OnView(before, View, Moment);
-        Board.IsAnyNodeAway = _away.IsAny;
+        Shared.IsAnyNodeAway = _away.IsAny;
         foreach (var search in _searches.OnView(Now)) Conclude(search);
     }
 
@@ -123,7 +123,7 @@ internal sealed class Lookups : GroupPart
 
         _lastTick = Now;
         _away.OnTime(Moment);
-        Board.IsAnyNodeAway = _away.IsAny;
+        Shared.IsAnyNodeAway = _away.IsAny;
     }
 
     /// <summary>To be called soon while anything is <see cref="Waiting"/>.</summary>
@@ -189,7 +189,7 @@ internal sealed class Lookups : GroupPart
         }
         catch (WireFormatException e)
         {
-            _trust.RefuseUnreadable(reply, e);
+            _validator.RefuseUnreadable(reply, e);
             return [];
         }
     }

@@ -6,7 +6,7 @@ namespace Akka.Sessions.Lookup;
 /// requests with it don't wait.
 /// </summary>
 /// <remarks>The number of waiting requests is limited. However many wait for a stream, it is asked for once at a time.</remarks>
-internal sealed class TokenWaits(GroupSurroundings group, MemberStreams streams) : GroupPart(group)
+internal sealed class TokenWaits(GroupContext group, MemberStreams streams) : GroupPart(group)
 {
     private const int MaxWaiting = 10_000;
 

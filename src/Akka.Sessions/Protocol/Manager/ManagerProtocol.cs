@@ -16,7 +16,7 @@ internal sealed class ManagerProtocol
     // By then a node without many sessions is ready.
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly ManagerSurroundings _node;
+    private readonly ManagerContext _node;
     private readonly IManagerPort _port;
     private readonly KnownMembers _members;
     private readonly FragmentAssembly _fragments = new(FragmentBytes, FragmentTimeout);
@@ -27,16 +27,16 @@ internal sealed class ManagerProtocol
     /// <param name="port">How it reaches the others.</param>
     /// <param name="sessions">What its sessions work with.</param>
     /// <param name="offers">What is written on this member.</param>
-    public ManagerProtocol(ManagerSurroundings node, IManagerPort port, SessionSurroundings sessions, Offers offers)
+    public ManagerProtocol(ManagerContext node, IManagerPort port, SessionContext sessions, Offers offers)
     {
         (_node, _port) = (node, port);
         _members = new(node, port);
-        Group = new(new(node, port, _members), sessions, offers, _members.Trust);
+        Group = new(new(node, port, _members), sessions, offers, _members.SenderValidator);
     }
 
     public SessionGroup Group { get; }
 
-    private ManagerBoard Board => _node.Board;
+    private SharedNodeState Shared => _node.Shared;
 
     /// <summary>Handles a message to the manager.</summary>
     /// <param name="message">A message of another member, a request of this one, or a tick.</param>
@@ -51,15 +51,15 @@ internal sealed class ManagerProtocol
         }
         catch (WireFormatException e)
         {
-            if (message is not DigestAnswer page || Group.IsTransferred) _members.Trust.RefuseUnreadable(message, e);
-            else if (_members.Trust.Refuse()) _node.Log.PageUnreadable(page.Index, page.Member, e);
+            if (message is not DigestAnswer page || Group.IsTransferred) _members.SenderValidator.RefuseUnreadable(message, e);
+            else if (_members.SenderValidator.Refuse()) _node.Log.PageUnreadable(page.Index, page.Member, e);
         }
         catch (Exception e)
         {
             _node.Log.MessageFailed(message.GetType().Name, e);
         }
 
-        if (Group.HasAllThereIs != Board.Standing.IsTransferred) PublishStanding();
+        if (Group.HasAllThereIs != Shared.MemberState.IsTransferred) PublishMemberState();
         if (_isWaking || Group.Waiting == 0) return;
         // Waiting requests are looked at more often than announcements are sent.
         _isWaking = true;
@@ -103,14 +103,14 @@ internal sealed class ManagerProtocol
         OnMembers(before);
         Group.OnTime();
         _fragments.OnTime(_node.Now);
-        PublishStanding();
-        Group.Show(Board.Counters);
-        Board.Peers = [.. _members.View.Others.Select(LookAt)];
+        PublishMemberState();
+        Group.Show(Shared.Counters);
+        Shared.Peers = [.. _members.View.Others.Select(LookAt)];
         // Only changes are logged, and one that is never ready has none.
         _begunAt ??= _node.Now;
         if (_node.Now - _begunAt < StartTimeout) return;
         _begunAt = DateTimeOffset.MaxValue;
-        if (!Board.Standing.IsReady) LogReadiness(Board.Standing);
+        if (!Shared.MemberState.IsReady) LogReadiness(Shared.MemberState);
     }
 
     // What changed among the members may concern the sessions that they hold.
@@ -120,39 +120,39 @@ internal sealed class ManagerProtocol
         if (!ReferenceEquals(before.Placement, _members.Placement)) Group.OnPlaced(before.Placement);
         foreach (var member in _members.TakeMet()) Group.OnMet(member);
         Group.OnHeard();
-        PublishStanding();
+        PublishMemberState();
     }
 
     // Shows the state of this member to all threads of the node.
-    private void PublishStanding()
+    private void PublishMemberState()
     {
-        var standing = new Standing(_members.View, _members.IsUp, Group.HasAllThereIs, _members.IsLinked(Board.Counted))
+        var standing = new MemberState(_members.View, _members.IsUp, Group.HasAllThereIs, _members.IsLinked(Shared.Counted))
         {
             IsOldest = _members.IsOldest, Placement = _members.Placement, Transfer = Group.Progress, Differences = _members.Differences,
             HasWhatOthersLack = Group.HasWhatOthersLack,
         };
-        if (standing == Board.Standing) return;
-        if (standing.IsReady != Board.Standing.IsReady) LogReadiness(standing);
-        Board.Standing = standing;
-        var counters = Board.Counters;
-        counters[Figure.DifferingSettings] = standing.Differences.Count;
-        counters[Figure.TransferComplete] = standing.HasAllCopies ? 1 : 0;
-        counters[Figure.TransferShares] = standing.Transfer.SharesIn;
-        counters[Figure.TransferPages] = standing.Transfer.Pages;
+        if (standing == Shared.MemberState) return;
+        if (standing.IsReady != Shared.MemberState.IsReady) LogReadiness(standing);
+        Shared.MemberState = standing;
+        var counters = Shared.Counters;
+        counters[NodeMetric.DifferingSettings] = standing.Differences.Count;
+        counters[NodeMetric.TransferComplete] = standing.HasAllCopies ? 1 : 0;
+        counters[NodeMetric.TransferShares] = standing.Transfer.SharesIn;
+        counters[NodeMetric.TransferPages] = standing.Transfer.Pages;
     }
 
-    private void LogReadiness(Standing standing)
+    private void LogReadiness(MemberState standing)
     {
         var transfer = standing.Transfer;
-        var missing = Standing.MissingOf(
-            standing.IsUp, standing.IsTransferred, standing.IsLinked, Board.Awaited, transfer.SharesIn, transfer.Shares);
-        _node.Log.ReadinessChanged(standing.IsReady, standing.View.Members.Length, Board.Sessions.LiveCount, string.Join("; ", missing));
+        var missing = MemberState.MissingOf(
+            standing.IsUp, standing.IsTransferred, standing.IsLinked, Shared.Awaited, transfer.SharesIn, transfer.Shares);
+        _node.Log.ReadinessChanged(standing.IsReady, standing.View.Members.Length, Shared.Sessions.LiveCount, string.Join("; ", missing));
     }
 
-    private PeerFigures LookAt(ViewMember member)
+    private PeerLag LookAt(ViewMember member)
     {
         var (id, now, streams) = (member.Id, _node.Now, Group.Streams);
-        var before = Board.Peers.FirstOrDefault(peer => peer.Member == id);
+        var before = Shared.Peers.FirstOrDefault(peer => peer.Member == id);
         var inbox = streams.Inboxes.GetValueOrDefault(new(id.Incarnation));
         var there = before.There.Update(streams.Cursors.Of(id, streams.Own), streams.Published, now);
         var here = before.Here.Update(inbox?.Cursor ?? 0, inbox?.LastKnown ?? 0, now);

@@ -6,7 +6,7 @@ namespace Akka.Sessions.Manager;
 /// </summary>
 internal sealed class SessionGroup
 {
-    private readonly GroupSurroundings _surroundings;
+    private readonly GroupContext _surroundings;
     private readonly Completeness _completeness;
     private readonly HeldSessions _held;
     private readonly Repairs _repairs;
@@ -17,28 +17,28 @@ internal sealed class SessionGroup
     private readonly Comparisons _comparisons;
     private readonly Returning _returning;
     private readonly Joining _joining;
-    private readonly HandingOver _handingOver;
+    private readonly BucketHandOver _handingOver;
     private readonly Lookups _lookups;
     private readonly Listings _listings;
     private readonly ExpiryWatch _expiry;
     private readonly SessionWaits _waits;
-    private readonly Forgetting _forgetting;
-    private readonly LeaseDesk _leases;
+    private readonly TombstoneCleanup _cleanup;
+    private readonly LeaseCoordinator _leases;
     private readonly PartitionAccess _partitions;
 
     /// <param name="group">What it works with.</param>
     /// <param name="sessions">What its sessions work with.</param>
     /// <param name="offers">What is written on this member.</param>
-    /// <param name="trust">Decides which messages to refuse.</param>
-    public SessionGroup(GroupSurroundings group, SessionSurroundings sessions, Offers offers, Trust trust)
+    /// <param name="validator">Decides which messages to refuse.</param>
+    public SessionGroup(GroupContext group, SessionContext sessions, Offers offers, SenderValidator validator)
     {
         _surroundings = group;
-        _completeness = new(Board);
+        _completeness = new(Shared);
         _held = new(group.Port, sessions, group.Node.Log, NameOf, OnArrived);
         Streams = new(group, _completeness, moved: inbox => _lookups!.OnCursor(inbox));
         _repairs = new(group, Streams, offers);
         _publisher = new(group, Streams, offers, _completeness);
-        _batches = new(group, Streams, _repairs, _held, trust, isSought: id => _lookups!.OnPassing(id));
+        _batches = new(group, Streams, _repairs, _held, validator, isSought: id => _lookups!.OnPassing(id));
         _reports = new(group, Streams, _repairs, _publisher);
         var equality = new Equality();
         _lost = new(group, Streams, _batches, equality, () => _publisher.Counted, lost: () => _lookups!.OnBatchesLost());
@@ -46,11 +46,11 @@ internal sealed class SessionGroup
         _returning = new(group, _held, equality, Streams, _completeness, _publisher);
         _joining = new(group, _comparisons, Streams, _completeness, OnTransferred);
         _handingOver = new(group, _comparisons, _held);
-        _lookups = new(group, _held, Streams, _completeness, _publisher, trust);
+        _lookups = new(group, _held, Streams, _completeness, _publisher, validator);
         _listings = new(group);
         _expiry = new(group, _held);
-        _forgetting = new(group, _held, Streams);
-        _waits = new(group.Port, _held, _lookups, _expiry, _forgetting);
+        _cleanup = new(group, _held, Streams);
+        _waits = new(group.Port, _held, _lookups, _expiry, _cleanup);
         _leases = new(group, Streams, _completeness);
         _partitions = new(group, _held, _publisher);
     }
@@ -62,9 +62,9 @@ internal sealed class SessionGroup
     public DigestExchanges Exchanges => _comparisons.Exchanges;
 
     /// <summary>The number of ends and removals that are remembered.</summary>
-    public int Tombstones => _forgetting.Count;
+    public int Tombstones => _cleanup.Count;
 
-    /// <inheritdoc cref="LeaseDesk.Count"/>
+    /// <inheritdoc cref="LeaseCoordinator.Count"/>
     public (int Here, int AtHome) Leases => _leases.Count;
 
     /// <summary>The number of requests that wait for other members.</summary>
@@ -84,7 +84,7 @@ internal sealed class SessionGroup
     /// <inheritdoc cref="ExpiryWatch.IsVotedOn"/>
     public bool IsVotedOn(SessionId id) => _expiry.IsVotedOn(id);
 
-    private ManagerBoard Board => _surroundings.Node.Board;
+    private SharedNodeState Shared => _surroundings.Node.Shared;
 
     private View View => _surroundings.Holders.View;
 
@@ -180,7 +180,7 @@ internal sealed class SessionGroup
     public void OnPlaced(Placement before)
     {
         var passedOver = Streams.PassedOver(_publisher.Last);
-        var (fresh, unneeded) = Board.Sessions.Buckets.Place(_surroundings.Holders.Placement.Of(_surroundings.Node.Self));
+        var (fresh, unneeded) = Shared.Sessions.Buckets.Place(_surroundings.Holders.Placement.Of(_surroundings.Node.Self));
         foreach (var bucket in unneeded) _held.LeaveToOthers(bucket);
         _publisher.OnView();
         _handingOver.OnPlaced();
@@ -231,12 +231,12 @@ internal sealed class SessionGroup
 
     public void Show(SessionCounters counters)
     {
-        counters[Figure.RetainedBytes] = Streams.Retained.Bytes;
-        counters[Figure.Tombstones] = Tombstones;
-        counters[Figure.WritesFromTheFuture] = _held.WritesFromTheFuture;
-        counters[Figure.LookupsNotAsked] = _lookups.NotAsked;
-        counters[Figure.DigestsCompared] = Exchanges.Completed;
-        counters[Figure.DigestsDiffering] = Exchanges.Differing;
+        counters[NodeMetric.RetainedBytes] = Streams.Retained.Bytes;
+        counters[NodeMetric.Tombstones] = Tombstones;
+        counters[NodeMetric.WritesFromTheFuture] = _held.WritesFromTheFuture;
+        counters[NodeMetric.LookupsNotAsked] = _lookups.NotAsked;
+        counters[NodeMetric.DigestsCompared] = Exchanges.Completed;
+        counters[NodeMetric.DigestsDiffering] = Exchanges.Differing;
     }
 
     // A write from the future names its writer only by incarnation, and that member may have left.
@@ -259,7 +259,7 @@ internal sealed class SessionGroup
     private void OnNoted(TombstoneNoted noted)
     {
         if (noted.Tombstone.Removed is null) _expiry.OnEnded(noted.Tombstone.Id);
-        _forgetting.OnNoted(noted);
+        _cleanup.OnNoted(noted);
     }
 
     private void OnRepairUnavailable(RepairUnavailable answer, MemberId? from)
@@ -294,7 +294,7 @@ internal sealed class SessionGroup
     private void OnExpire()
     {
         _expiry.OnTime();
-        _forgetting.OnTime(mayForgetEnds: !_returning.MayMeetAgain);
+        _cleanup.OnTime(mayForgetEnds: !_returning.MayMeetAgain);
         _held.StopUnusedActors();
         _held.DropUnusedGuests(_publisher.Last, Streams.HasEveryone(Streams.Own));
     }

@@ -12,7 +12,7 @@ namespace Akka.Sessions.Manager;
 /// </summary>
 internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerPort
 {
-    private readonly ManagerSurroundings _surroundings;
+    private readonly ManagerContext _surroundings;
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly IActorRef _mediator = DistributedPubSub.Get(Context.System).Mediator;
     private readonly string _topic;
@@ -20,14 +20,14 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
     private readonly ClusterMembers _members;
     private readonly SharedData<LWWDictionary<string, string>> _notes;
     private readonly Courier _courier;
-    private readonly SessionSurroundings _sessions;
+    private readonly SessionContext _sessions;
     private readonly ManagerProtocol _protocol;
     private readonly IActorRef _self;
     private Hello? _greeting;
 
     /// <param name="surroundings">What the protocol works with.</param>
     /// <param name="managerPath">The manager's path, which is the same on every member, without the address.</param>
-    public SessionManagerActor(ManagerSurroundings surroundings, string managerPath)
+    public SessionManagerActor(ManagerContext surroundings, string managerPath)
     {
         _self = Self;
         SessionDispatcher.AddTo(Context.System);
@@ -39,17 +39,17 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
         var notes = new LWWDictionaryKey<string, string>($"akka-sessions/{settings.Context}/members");
         _notes = new(Context.System, notes, LWWDictionary<string, string>.Empty);
         var fragments = new Fragments(surroundings.Self, surroundings.NextRandom());
-        _courier = new(fragments, _topic, _mediator, _addresses, surroundings.Board.Counters.Traffic);
+        _courier = new(fragments, _topic, _mediator, _addresses, surroundings.Shared.Counters.Traffic);
         var offers = new Offers(surroundings.Self, settings.Replication.BatchSize, new ActorOffersPort(_self));
-        _sessions = new SessionSurroundings(
+        _sessions = new SessionContext(
             surroundings.Self.Incarnation,
             new ActorSessionPort(_self, offers),
-            surroundings.Board.Sessions,
+            surroundings.Shared.Sessions,
             settings,
             surroundings.Clock)
         {
-            Counters = surroundings.Board.Counters,
-            Watch = surroundings.Board.Watch,
+            Counters = surroundings.Shared.Counters,
+            Watch = surroundings.Shared.Watch,
         };
         _protocol = new ManagerProtocol(surroundings, this, _sessions, offers);
     }
@@ -150,7 +150,7 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
 
     private void CountReceived(ISessionMessage message, MemberId? from)
     {
-        var (view, counters) = (_surroundings.Board.Standing.View, _surroundings.Board.Counters);
+        var (view, counters) = (_surroundings.Shared.MemberState.View, _surroundings.Shared.Counters);
         if (from is { } other && other != view.Self && view.Contains(other))
             counters.Traffic.Received(other, message.Kind, Fragments.PayloadBytes(message));
     }
@@ -164,7 +164,7 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
         var now = _members.Now;
         _addresses.ForgetAllBut([.. now.Members.Select(member => member.Id)]);
         _protocol.Receive(now);
-        _surroundings.Board.Counters.Traffic.ForgetAllBut(_surroundings.Board.Standing.View);
+        _surroundings.Shared.Counters.Traffic.ForgetAllBut(_surroundings.Shared.MemberState.View);
     }
 
     // A node that was removed while it could not listen learns of it in no other way, and is never let in again under this identity. A node

@@ -3,14 +3,14 @@ namespace Akka.Sessions.Manager;
 /// <summary>
 /// Requests for sessions that have to wait: one of this member until the session is here, and one of another member until this one can answer.
 /// </summary>
-internal sealed class SessionWaits(IManagerPort port, HeldSessions held, Lookups lookups, ExpiryWatch expiry, Forgetting forgetting)
+internal sealed class SessionWaits(IManagerPort port, HeldSessions held, Lookups lookups, ExpiryWatch expiry, TombstoneCleanup cleanup)
 {
     /// <summary>Somebody here works with a session. It may have been left to others meanwhile, or has not come yet.</summary>
     public void OnRequest(SessionRequest request)
     {
         if (request is InvalidateRequest end && (end.IsBlind || end.IsUnanswered))
         {
-            if (forgetting.TryAdmitBlindEnd(end.Id)) held.End(end with { IsBlind = true });
+            if (cleanup.TryAdmitBlindEnd(end.Id)) held.End(end with { IsBlind = true });
             else end.Commit.TrySetResult(new(end.Commit.Level, IsSatisfied: false, [], [], Token: null));
             return;
         }

@@ -4,7 +4,7 @@ namespace Akka.Sessions.Partitions;
 /// Reads and writes entries of the distributed cache that only other members hold. Nothing of them stays here: a partition is one session with
 /// thousands of entries, far too big to be fetched for one.
 /// </summary>
-internal sealed class PartitionAccess(GroupSurroundings group, HeldSessions held, Publisher publisher) : GroupPart(group)
+internal sealed class PartitionAccess(GroupContext group, HeldSessions held, Publisher publisher) : GroupPart(group)
 {
     private readonly Func<long> _nextRandom = group.Node.NextRandom;
     private readonly Dictionary<long, PartitionWanted> _open = [];

@@ -5,10 +5,10 @@ namespace Akka.Sessions.Replication;
 /// <param name="streams">How far this member is in each stream.</param>
 /// <param name="repairs">Gets what is missing.</param>
 /// <param name="held">Merges the pieces.</param>
-/// <param name="trust">Decides which batches to refuse.</param>
+/// <param name="validator">Decides which batches to refuse.</param>
 /// <param name="isSought">Called for each session that only other members hold. Returns whether somebody here waits for it.</param>
 internal sealed class BatchReceiver(
-    GroupSurroundings group, MemberStreams streams, Repairs repairs, HeldSessions held, Trust trust, Func<SessionId, bool> isSought)
+    GroupContext group, MemberStreams streams, Repairs repairs, HeldSessions held, SenderValidator validator, Func<SessionId, bool> isSought)
     : GroupPart(group)
 {
     public void OnBatch(ReplicationBatch batch, MemberId? from)
@@ -16,7 +16,7 @@ internal sealed class BatchReceiver(
         if (batch.Stream == streams.Own || streams.InboxOf(batch.Stream) is not { } inbox) return;
         if (!MayComeFrom(from, inbox))
         {
-            trust.RefuseForged(batch, from);
+            validator.RefuseForged(batch, from);
             return;
         }
 
@@ -28,7 +28,7 @@ internal sealed class BatchReceiver(
                 foreach (var next in ready.Batches) Merge(inbox, next);
                 break;
             case BatchOutcome.Gap gap:
-                Counters.Count(Figure.Gaps);
+                Counters.Count(NodeMetric.Gaps);
                 repairs.Ask(gap.Missing);
                 break;
             case BatchOutcome.Seen when batch.AckAtOnce && batch.Number <= inbox.Cursor:
@@ -85,7 +85,7 @@ internal sealed class BatchReceiver(
         }
         catch (WireFormatException e)
         {
-            Counters.Count(Figure.RefusedMessages);
+            Counters.Count(NodeMetric.RefusedMessages);
             Log.BatchUnreadable(batch.Stream, batch.Number, e);
             return [];
         }

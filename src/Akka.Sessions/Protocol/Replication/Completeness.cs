@@ -1,20 +1,20 @@
 namespace Akka.Sessions.Replication;
 
 /// <summary>How many of all sessions this member has.</summary>
-internal sealed class Completeness(ManagerBoard board)
+internal sealed class Completeness(SharedNodeState shared)
 {
     /// <summary>This member has everything that the others had when it joined.</summary>
     public bool IsTransferred { get; set; }
 
     /// <summary>It also has everything that this node had in earlier lives.</summary>
-    public bool IsWhole => IsTransferred && board.Former.Count == 0;
+    public bool IsWhole => IsTransferred && shared.Former.Count == 0;
 
     /// <summary>A session that is not here is nowhere, as far as this member can know.</summary>
-    public bool HasAllThereIs => IsWhole && !board.IsExpecting;
+    public bool HasAllThereIs => IsWhole && !shared.IsExpecting;
 
     /// <summary>Some member may not have what this node has brought along from earlier lives.</summary>
     public bool MustTellOthers { get; set; }
 
     /// <summary>Some member may not have what this node had in earlier lives.</summary>
-    public bool HasWhatOthersLack => board.Former.Count > 0 || MustTellOthers;
+    public bool HasWhatOthersLack => shared.Former.Count > 0 || MustTellOthers;
 }

@@ -26,7 +26,7 @@ internal sealed class LevelCount
     {
         var count = new LevelCount();
         // The committer votes for itself, unless it is only weakly up.
-        if (isHeldHere && (!view.TryFind(view.Self, out var self) || self.Standing != MemberStanding.WeaklyUp))
+        if (isHeldHere && (!view.TryFind(view.Self, out var self) || self.Phase != MemberPhase.WeaklyUp))
             count._voters = count._votes = 1;
         foreach (var id in counted)
         {

@@ -4,7 +4,7 @@ namespace Akka.Sessions.Replication;
 /// <param name="group">What it works with.</param>
 /// <param name="completeness">Whether this member has all sessions.</param>
 /// <param name="moved">Called when this member has applied more of a stream.</param>
-internal sealed class MemberStreams(GroupSurroundings group, Completeness completeness, Action<Inbox> moved) : GroupPart(group)
+internal sealed class MemberStreams(GroupContext group, Completeness completeness, Action<Inbox> moved) : GroupPart(group)
 {
     // Other members may know an origin before this one does.
     private IReadOnlyDictionary<StreamId, long> _starts = new Dictionary<StreamId, long>();
@@ -78,7 +78,7 @@ internal sealed class MemberStreams(GroupSurroundings group, Completeness comple
     /// <summary>Called when this member has applied more of a stream.</summary>
     public void OnCursorMoved(Inbox inbox)
     {
-        Board.Applied.Publish(inbox.Stream.Origin, inbox.Compared);
+        Shared.Applied.Publish(inbox.Stream.Origin, inbox.Compared);
         Cursors.Advance(Self, inbox.Stream, Has(inbox));
         if (inbox.TakeAwaited()) AcknowledgeSoon(inbox.Stream.Origin);
         moved(inbox);
@@ -119,7 +119,7 @@ internal sealed class MemberStreams(GroupSurroundings group, Completeness comple
     {
         Inboxes.Remove(stream);
         Cursors.Forget(stream);
-        Board.Applied.Forget(stream.Origin);
+        Shared.Applied.Forget(stream.Origin);
     }
 
     /// <summary>
@@ -152,7 +152,7 @@ internal sealed class MemberStreams(GroupSurroundings group, Completeness comple
         var limits = InboxLimits.Default with { RepairRetry = Settings.Replication.RepairInterval };
         var inbox = Inboxes[stream] = new(stream, completeness.IsTransferred ? _starts.GetValueOrDefault(stream) : null, limits);
         // Published at once: from now on, a request with a token of this origin has something to wait for.
-        Board.Applied.Publish(stream.Origin, inbox.Cursor);
+        Shared.Applied.Publish(stream.Origin, inbox.Cursor);
         return inbox;
     }
 

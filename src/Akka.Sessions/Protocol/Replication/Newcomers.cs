@@ -4,7 +4,7 @@ namespace Akka.Sessions.Replication;
 /// Members that joined while this one served, and cannot acknowledge writes yet. They can when they have met this one, receive what it
 /// publishes, and have everything from before. No commit counts them earlier, or it would wait until they have all sessions.
 /// </summary>
-internal sealed class Newcomers(GroupSurroundings group, MemberStreams streams, Completeness completeness) : GroupPart(group)
+internal sealed class Newcomers(GroupContext group, MemberStreams streams, Completeness completeness) : GroupPart(group)
 {
     // By then Distributed Pub/Sub knows a new member. If not, the member asks for what it misses.
     private static readonly TimeSpan SubscriptionTimeout = TimeSpan.FromSeconds(5);
@@ -25,7 +25,7 @@ internal sealed class Newcomers(GroupSurroundings group, MemberStreams streams, 
 
         foreach (var other in View.Others)
         {
-            if (_known.Add(other.Id) && (completeness.IsWhole || other.Standing is MemberStanding.Joining)) _arriving.Add(other.Id, new(Now));
+            if (_known.Add(other.Id) && (completeness.IsWhole || other.Phase is MemberPhase.Joining)) _arriving.Add(other.Id, new(Now));
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed class Publisher : GroupPart
     // Members for which commits have waited in vain, until they have everything again.
     private readonly HashSet<MemberId> _late = [];
 
-    public Publisher(GroupSurroundings group, MemberStreams streams, Offers offers, Completeness completeness)
+    public Publisher(GroupContext group, MemberStreams streams, Offers offers, Completeness completeness)
         : base(group)
     {
         (_streams, _offers) = (streams, offers);
@@ -39,7 +39,7 @@ internal sealed class Publisher : GroupPart
     {
         foreach (var accesses in lists)
         {
-            Counters.Count(Figure.SentAccesses, accesses.Count);
+            Counters.Count(NodeMetric.SentAccesses, accesses.Count);
             _offers.Take(accesses);
         }
     }
@@ -115,7 +115,7 @@ internal sealed class Publisher : GroupPart
     {
         _commits.OnView(View, _newcomers.Contains, Placement);
         _offers.Counted = _commits.Counted;
-        Board.Counted = Counted.Count;
+        Shared.Counted = Counted.Count;
     }
 
     private long HasOfOurs(MemberId member) => _streams.Cursors.Of(member, _streams.Own);

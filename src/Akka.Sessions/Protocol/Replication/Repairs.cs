@@ -1,12 +1,12 @@
 namespace Akka.Sessions.Replication;
 
 /// <summary>Gets batches that did not arrive, and sends again what others miss. Only their origin has them.</summary>
-internal sealed class Repairs(GroupSurroundings group, MemberStreams streams, Offers offers) : GroupPart(group)
+internal sealed class Repairs(GroupContext group, MemberStreams streams, Offers offers) : GroupPart(group)
 {
     public void Ask(RepairRequest missing)
     {
         if (streams.ReachableOriginOf(missing.Stream) is not { } origin) return;
-        Counters.Count(Figure.RepairsAsked);
+        Counters.Count(NodeMetric.RepairsAsked);
         Log.AskingForRepair(missing.Stream, missing.From, missing.To, origin);
         Send(origin, missing);
     }
@@ -22,7 +22,7 @@ internal sealed class Repairs(GroupSurroundings group, MemberStreams streams, Of
 
     public void OnRequest(RepairRequest request, MemberId asker)
     {
-        Counters.Count(Figure.RepairsServed);
+        Counters.Count(NodeMetric.RepairsServed);
         if (streams.Reported.TryGetValue(asker, out var reported)) streams.Reported[asker] = (reported.At, reported.Repairs + 1);
         var (stream, from, to) = request;
         if (stream != streams.Own)

@@ -1,7 +1,7 @@
 namespace Akka.Sessions.Replication;
 
 /// <summary>Members report how far they have received each stream. That acknowledges batches, and shows who misses some.</summary>
-internal sealed class Reports(GroupSurroundings group, MemberStreams streams, Repairs repairs, Publisher publisher) : GroupPart(group)
+internal sealed class Reports(GroupContext group, MemberStreams streams, Repairs repairs, Publisher publisher) : GroupPart(group)
 {
     private readonly HashSet<MemberId> _toldSinceTick = [];
 

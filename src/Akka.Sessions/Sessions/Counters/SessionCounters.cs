@@ -9,12 +9,12 @@ internal sealed class SessionCounters
     /// <summary>The reason for a refused attribute whose name is empty, reserved or not printable. No key sets this limit.</summary>
     public const string NameReason = "name";
 
-    private readonly long[] _figures = new long[Figure.All.Count];
+    private readonly long[] _figures = new long[NodeMetric.All.Count];
     private readonly ConcurrentDictionary<string, long> _refused = new(StringComparer.Ordinal);
     private long _longestLife;
     private long _lives;
 
-    public long this[Figure figure]
+    public long this[NodeMetric figure]
     {
         get => Volatile.Read(ref _figures[figure.Index]);
         set => Volatile.Write(ref _figures[figure.Index], value);
@@ -26,7 +26,7 @@ internal sealed class SessionCounters
     public TimeSpan LongestLife => TimeSpan.FromMilliseconds(Volatile.Read(ref _longestLife));
 
     public TimeSpan AverageLife =>
-        TimeSpan.FromMilliseconds(Volatile.Read(ref _lives) / Math.Max(1, this[Figure.Expired] + this[Figure.Invalidated]));
+        TimeSpan.FromMilliseconds(Volatile.Read(ref _lives) / Math.Max(1, this[NodeMetric.Expired] + this[NodeMetric.Invalidated]));
 
     /// <summary>Refused attributes, by the last part of the key that limits them.</summary>
     public IReadOnlyDictionary<string, long> RefusedAttributes => _refused;
@@ -34,20 +34,20 @@ internal sealed class SessionCounters
     /// <summary>Records how many seconds commits wait for their receipts; null until there is a meter.</summary>
     public Histogram<double>? CommitDuration { get; set; }
 
-    public void Count(Figure figure, int more = 1) => Interlocked.Add(ref _figures[figure.Index], more);
+    public void Count(NodeMetric figure, int more = 1) => Interlocked.Add(ref _figures[figure.Index], more);
 
     /// <summary>Counts what a write on this node did to its session.</summary>
     public void Written(SessionState before, SessionState after, DateTimeOffset now)
     {
-        if (before.Created is null && after.Created is not null && !after.IsEnded) Count(Figure.Created);
+        if (before.Created is null && after.Created is not null && !after.IsEnded) Count(NodeMetric.Created);
         if (before.IsEnded || before.IsEmpty || after.End is not { } end) return;
         if (end.Reason is SessionEndReason.Moved)
         {
-            Count(Figure.IdChanges);
+            Count(NodeMetric.IdChanges);
             return;
         }
 
-        Count(end.IsInvalidated ? Figure.Invalidated : Figure.Expired);
+        Count(end.IsInvalidated ? NodeMetric.Invalidated : NodeMetric.Expired);
         CountLife(before.Created is { } created ? (long)Math.Max(0, (now - created).TotalMilliseconds) : 0);
     }
 

@@ -47,7 +47,7 @@ internal sealed class Traffic
 
         foreach (var peer in _published.Keys.Where(peer => !view.Contains(peer))) _published.TryRemove(peer, out _);
         // Distributed Pub/Sub no longer knows members that are leaving: they are sent messages directly, which are counted there.
-        var audience = view.ReachableOthers.Where(member => member.Standing is not MemberStanding.Leaving);
+        var audience = view.ReachableOthers.Where(member => member.Phase is not MemberPhase.Leaving);
         Volatile.Write(ref _audience, [.. audience.Select(member => _published.GetOrAdd(member.Id, static _ => new Count()))]);
     }
 

@@ -71,7 +71,7 @@ internal sealed class SessionEventQueue : ISessionWatch
     {
         if (_late.ContainsKey(listener))
         {
-            _counters.Count(Figure.DroppedEvents);
+            _counters.Count(NodeMetric.DroppedEvents);
             return;
         }
 
@@ -103,10 +103,10 @@ internal sealed class SessionEventQueue : ISessionWatch
 
     private void CountDropped()
     {
-        _counters.Count(Figure.DroppedEvents);
+        _counters.Count(NodeMetric.DroppedEvents);
         var (before, now) = (Volatile.Read(ref _loggedAt), _clock.GetTimestamp());
         if (before != 0 && _clock.GetElapsedTime(before, now) < LogInterval) return;
         if (Interlocked.CompareExchange(ref _loggedAt, now, before) == before)
-            _log.EventsDropped(_settings.EventQueue, _counters[Figure.DroppedEvents]);
+            _log.EventsDropped(_settings.EventQueue, _counters[NodeMetric.DroppedEvents]);
     }
 }

@@ -5,7 +5,7 @@ namespace Akka.Sessions.Held;
 /// holds do. One goes when nobody here has used it for <c>passivate-after</c> or follows its events, and all members have what was written
 /// here.
 /// </summary>
-internal sealed class GuestSessions(SessionSurroundings sessions, SessionActors actors)
+internal sealed class GuestSessions(SessionContext sessions, SessionActors actors)
 {
     // Everything else waits for the manager meanwhile.
     private const int MostAtOnce = 10_000;

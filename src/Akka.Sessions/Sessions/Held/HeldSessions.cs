@@ -10,7 +10,7 @@ internal sealed class HeldSessions
     private const int AccessesPerOffer = 1000;
 
     private readonly ISessionHost _host;
-    private readonly SessionSurroundings _surroundings;
+    private readonly SessionContext _surroundings;
     private readonly ILogger _log;
     private readonly Func<int, string> _nameOf;
     private readonly Action<SessionHandle, TimeSpan> _arrived;
@@ -28,7 +28,7 @@ internal sealed class HeldSessions
     /// <param name="nameOf">Returns the member of an incarnation, for the log.</param>
     /// <param name="arrived">Called for each session that is new here, with the time that it may still be idle.</param>
     public HeldSessions(
-        ISessionHost host, SessionSurroundings surroundings, ILogger log, Func<int, string> nameOf, Action<SessionHandle, TimeSpan> arrived)
+        ISessionHost host, SessionContext surroundings, ILogger log, Func<int, string> nameOf, Action<SessionHandle, TimeSpan> arrived)
     {
         (_host, _surroundings, _log, _nameOf, _arrived) = (host, surroundings, log, nameOf, arrived);
         _actors = new SessionActors(host, surroundings, log);

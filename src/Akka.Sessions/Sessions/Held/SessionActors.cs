@@ -6,7 +6,7 @@ namespace Akka.Sessions.Held;
 /// Starts and stops the actors of sessions. The manager starts one when somebody here uses the session, and stops it when the session was
 /// not used for a while. What other members send for a session without an actor, the manager merges itself.
 /// </summary>
-internal sealed class SessionActors(ISessionHost host, SessionSurroundings sessions, ILogger log)
+internal sealed class SessionActors(ISessionHost host, SessionContext sessions, ILogger log)
 {
     // Everything else waits for the manager meanwhile.
     private const int MostStoppedAtOnce = 1000;

@@ -44,7 +44,7 @@ public sealed class RendezvousHashTests
     {
         var ids = Enumerable.Range(0, 50).Select(Pieces.Id).ToArray();
 
-        Assert.All(ids, id => Assert.NotEqual(C, ExpiryMember.Of(id, View(Is(B, MemberStanding.Up), Is(C, MemberStanding.Joining)))));
+        Assert.All(ids, id => Assert.NotEqual(C, ExpiryMember.Of(id, View(Is(B, MemberPhase.Up), Is(C, MemberPhase.Joining)))));
         Assert.All(ids, id => Assert.Equal(A, ExpiryMember.Of(id, View(Array.Empty<MemberId>()))));
         Assert.Contains(ids, id => ExpiryMember.Of(id, View(B)) == B);
     }

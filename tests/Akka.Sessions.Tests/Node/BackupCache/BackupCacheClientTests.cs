@@ -118,7 +118,7 @@ public sealed class BackupCacheClientTests
     [Fact]
     public async Task Whoever_comes_writes_everything_unless_another_has()
     {
-        var standing = new Standing(new View(Two, [new(One)]), IsUp: true, IsTransferred: true, IsLinked: true);
+        var standing = new MemberState(new View(Two, [new(One)]), IsUp: true, IsTransferred: true, IsLinked: true);
         var (first, second, third) = (Losses("shop", Two), Losses("shop", Two), Losses("admin", Two));
 
         Assert.Equal(BackupLoss.None, await LookAsync(first, standing with { IsTransferred = false }));
@@ -135,7 +135,7 @@ public sealed class BackupCacheClientTests
     [Fact]
     public async Task What_is_lost_while_sessions_are_written_shows_afterwards()
     {
-        var standing = new Standing(new View(One, []), IsUp: true, IsTransferred: true, IsLinked: true);
+        var standing = new MemberState(new View(One, []), IsUp: true, IsTransferred: true, IsLinked: true);
         var losses = Losses("shop", One);
         await LookAsync(losses, standing);
         for (var round = 0; round < 3; round++) await losses.MarkAsync(Timeout, CancellationToken.None);
@@ -151,7 +151,7 @@ public sealed class BackupCacheClientTests
     [Fact]
     public async Task Whoever_comes_to_a_cache_that_is_full_writes_everything_later()
     {
-        var standing = new Standing(new View(Two, [new(One)]), IsUp: true, IsTransferred: true, IsLinked: true);
+        var standing = new MemberState(new View(Two, [new(One)]), IsUp: true, IsTransferred: true, IsLinked: true);
         await new BackupMarkers("shop", One, _calls).WriteAsync(Timeout, CancellationToken.None);
         var losses = Losses("shop", Two);
         _cache.Refuses = true;
@@ -167,7 +167,7 @@ public sealed class BackupCacheClientTests
     [Fact]
     public async Task A_cache_that_keeps_nothing_is_not_given_everything_all_the_time()
     {
-        var standing = new Standing(new View(One, []), IsUp: true, IsTransferred: true, IsLinked: true);
+        var standing = new MemberState(new View(One, []), IsUp: true, IsTransferred: true, IsLinked: true);
         var losses = Losses("shop", One);
         var everything = 0;
         for (var second = 0; second < 600; second++)
@@ -182,7 +182,7 @@ public sealed class BackupCacheClientTests
         Assert.Equal(BackupLoss.Lost, await LookAsync(losses, standing));
     }
 
-    private static Task<BackupLoss> LookAsync(BackupLossDetector losses, Standing standing) =>
+    private static Task<BackupLoss> LookAsync(BackupLossDetector losses, MemberState standing) =>
         losses.LookAsync(standing, isLast: true, TimeSpan.Zero, Timeout, CancellationToken.None);
 
     private BackupLossDetector Losses(string context, MemberId self) => new(new(context, self, _calls));

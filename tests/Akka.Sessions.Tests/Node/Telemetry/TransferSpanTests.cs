@@ -30,8 +30,8 @@ public sealed class TransferSpanTests : IDisposable
     [Fact]
     public void A_node_that_is_alone_and_waits_for_an_answer_has_none()
     {
-        _span.OnStanding(Up(isTransferred: false));
-        _span.OnStanding(Up(isTransferred: true));
+        _span.OnMemberState(Up(isTransferred: false));
+        _span.OnMemberState(Up(isTransferred: true));
 
         Assert.Empty(_ended);
     }
@@ -39,11 +39,11 @@ public sealed class TransferSpanTests : IDisposable
     [Fact]
     public void It_goes_on_when_the_other_node_dies_and_ends_with_the_last_session()
     {
-        _span.OnStanding(Up(isTransferred: false, Other));
-        _span.OnStanding(Up(isTransferred: false));
+        _span.OnMemberState(Up(isTransferred: false, Other));
+        _span.OnMemberState(Up(isTransferred: false));
         Assert.Empty(_ended);
 
-        _span.OnStanding(Up(isTransferred: true));
+        _span.OnMemberState(Up(isTransferred: true));
 
         Assert.Equal(ActivityStatusCode.Unset, Assert.Single(_ended).Status);
     }
@@ -51,14 +51,14 @@ public sealed class TransferSpanTests : IDisposable
     [Fact]
     public void A_node_that_ends_before_it_has_all_sessions_says_so()
     {
-        _span.OnStanding(Up(isTransferred: false, Other));
-        _span.OnStanding(Up(isTransferred: false, Other) with { IsUp = false });
+        _span.OnMemberState(Up(isTransferred: false, Other));
+        _span.OnMemberState(Up(isTransferred: false, Other) with { IsUp = false });
 
         Assert.Equal(ActivityStatusCode.Error, Assert.Single(_ended).Status);
     }
 
     public void Dispose() => _listener.Dispose();
 
-    private static Standing Up(bool isTransferred, params MemberId[] others) =>
-        new(new View(Self, others.Append(Self).Select(member => new ViewMember(member, MemberStanding.Up))), true, isTransferred, IsLinked: true);
+    private static MemberState Up(bool isTransferred, params MemberId[] others) =>
+        new(new View(Self, others.Append(Self).Select(member => new ViewMember(member, MemberPhase.Up))), true, isTransferred, IsLinked: true);
 }

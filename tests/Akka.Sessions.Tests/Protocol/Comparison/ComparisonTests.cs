@@ -58,14 +58,14 @@ public sealed class ComparisonTests
         _a.Tick();
         _a.Tell(new Cursors(B, 50, []), B);
 
-        Assert.True(_a.Board.Sessions.TryGet(lost, out var found));
+        Assert.True(_a.Shared.Sessions.TryGet(lost, out var found));
         Assert.Equal(["a"], found.State.Attributes.LiveNames);
-        Assert.True(_a.Board.Sessions.TryGet(ended, out var over));
+        Assert.True(_a.Shared.Sessions.TryGet(ended, out var over));
         Assert.True(over.State.IsEnded);
         // Its author may be gone, and the others not know of it.
         Assert.Equal(ended, Assert.Single(_a.Offered).Id);
         Assert.Equal(new StreamCursor(StreamOfB, 50), Assert.Single(_a.SentTo<Cursors>(B).Last().Streams));
-        Assert.True(_a.Board.Standing.IsTransferred);
+        Assert.True(_a.Shared.MemberState.IsTransferred);
         Assert.DoesNotContain(_a.SentTo<DigestOffer>(B), offer => offer.IsJoining);
         Assert.Equal(1, _a.Manager.Group.Exchanges.Completed);
     }
@@ -95,9 +95,9 @@ public sealed class ComparisonTests
 
         Assert.Equal(2, questions);
         Assert.Equal(["here"], _b[Pieces.Id(1)].Attributes.LiveNames);
-        Assert.True(_a.Board.Sessions.TryGet(Pieces.Id(2), out var arrived));
+        Assert.True(_a.Shared.Sessions.TryGet(Pieces.Id(2), out var arrived));
         Assert.Equal(["there"], arrived.State.Attributes.LiveNames);
-        Assert.Equal(_b.Index.Sums, _a.Board.Sessions.Digests.Sums);
+        Assert.Equal(_b.Index.Sums, _a.Shared.Sessions.Digests.Sums);
     }
 
     [Fact]
@@ -129,9 +129,9 @@ public sealed class ComparisonTests
         Assert.NotEqual(SessionDigest.None, DigestOf(heard));
 
         _a.Forget(after: TimeSpan.FromHours(1));
-        Assert.False(_a.Board.Sessions.TryGet(heard, out _));
-        Assert.Equal(unheard, Assert.Single(Enumerable.Range(0, Buckets.Count).SelectMany(_a.Board.Sessions.Digests.IdsIn)));
-        Assert.Equal(DigestOf(unheard), Assert.Single(_a.Board.Sessions.Digests.Sums, sum => sum != 0));
+        Assert.False(_a.Shared.Sessions.TryGet(heard, out _));
+        Assert.Equal(unheard, Assert.Single(Enumerable.Range(0, Buckets.Count).SelectMany(_a.Shared.Sessions.Digests.IdsIn)));
+        Assert.Equal(DigestOf(unheard), Assert.Single(_a.Shared.Sessions.Digests.Sums, sum => sum != 0));
     }
 
     // B answers what A asks, until A asks nothing more.
@@ -162,7 +162,7 @@ public sealed class ComparisonTests
         SessionState.Of(
             AttributeSet.Of([(name, AttributeCell.Written([1], new(3 << 16, 1)))]), created: DateTimeOffset.UnixEpoch.AddSeconds(1));
 
-    private ulong DigestOf(SessionId id) => _a.Board.Sessions.TryGet(id, out var handle) ? handle.Digest : 0;
+    private ulong DigestOf(SessionId id) => _a.Shared.Sessions.TryGet(id, out var handle) ? handle.Digest : 0;
 
     private static MergeRequest Merged(SessionId id, SessionState state) => new(new SessionPiece(id, state), default, null);
 }

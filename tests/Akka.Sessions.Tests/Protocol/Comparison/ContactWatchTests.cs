@@ -71,7 +71,7 @@ public sealed class ContactWatchTests
     public void A_member_that_left_in_order_is_not_parted_with_nor_one_whose_address_has_come_back()
     {
         Tick(1);
-        _watch.OnView(View(new ViewMember(B), Is(C, MemberStanding.Leaving)));
+        _watch.OnView(View(new ViewMember(B), Is(C, MemberPhase.Leaving)));
         _watch.OnView(View(B));
         Tick(10, 20);
         Assert.Empty(_watch.Last!.Partings);

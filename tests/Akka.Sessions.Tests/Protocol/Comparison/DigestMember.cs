@@ -6,13 +6,13 @@ namespace Akka.Sessions.Tests.Comparison;
 internal sealed class DigestMember : IDigestedSessions
 {
     private readonly Dictionary<SessionId, Held> _sessions = [];
-    private readonly DigestAnswers _answers;
+    private readonly DigestResponder _answers;
 
     public DigestMember(MemberId id, int pageBytes = 64 * 1024)
     {
         Id = id;
         Exchanges = new DigestExchanges(id, this, TimeSpan.FromSeconds(5), firstExchangeId: -3, pageBytes);
-        _answers = new DigestAnswers(id, this, pageBytes);
+        _answers = new DigestResponder(id, this, pageBytes);
     }
 
     public MemberId Id { get; }

@@ -25,10 +25,10 @@ public sealed class DigestScheduleTests
     [Fact]
     public void The_number_chooses_among_the_members_that_can_be_reached_and_are_in()
     {
-        var view = View(Is(B, MemberStanding.Up), Unreachable(C), Is(D, MemberStanding.Up));
+        var view = View(Is(B, MemberPhase.Up), Unreachable(C), Is(D, MemberPhase.Up));
 
         Assert.Equal([B, D], Choices(view));
-        Assert.Equal([B], Choices(View(Is(B, MemberStanding.Up), Is(C, MemberStanding.Joining), Refused(D))));
+        Assert.Equal([B], Choices(View(Is(B, MemberPhase.Up), Is(C, MemberPhase.Joining), Refused(D))));
         Assert.Empty(Choices(View(Array.Empty<MemberId>())));
     }
 

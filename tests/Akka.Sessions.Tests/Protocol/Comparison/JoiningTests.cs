@@ -27,16 +27,16 @@ public sealed class JoiningTests : ILogger
         foreach (var id in new[] { heard, unheard }) _b.Merge(new(id, SessionState.Ended(SessionEnd.Invalidated(new(9 << 16, 1)))));
         _b.Hear(heard);
         _a.See(new ViewMember(B));
-        Assert.False(_a.Board.Standing.IsTransferred);
+        Assert.False(_a.Shared.MemberState.IsTransferred);
 
         Answers.To(_a, _b);
 
-        Assert.True(_a.Board.Standing.IsTransferred);
-        Assert.Equal(Sessions, _a.Board.Sessions.LiveCount);
-        Assert.All([heard, unheard], id => Assert.True(_a.Board.Sessions.TryGet(id, out var ended) && ended.State.IsEnded));
+        Assert.True(_a.Shared.MemberState.IsTransferred);
+        Assert.Equal(Sessions, _a.Shared.Sessions.LiveCount);
+        Assert.All([heard, unheard], id => Assert.True(_a.Shared.Sessions.TryGet(id, out var ended) && ended.State.IsEnded));
         // Everyone else has heard of these ends, or will.
         Assert.Empty(_a.Offered);
-        Assert.Equal((8, 8), (_a.Board.Standing.Transfer.SharesIn, _a.Board.Standing.Transfer.Shares));
+        Assert.Equal((8, 8), (_a.Shared.MemberState.Transfer.SharesIn, _a.Shared.MemberState.Transfer.Shares));
         // It is no comparison that a person looks for.
         Assert.Equal((0, 0), (_a.Manager.Group.Exchanges.Completed, _a.Manager.Group.Exchanges.Differing));
     }
@@ -50,7 +50,7 @@ public sealed class JoiningTests : ILogger
 
         Assert.Equal(Sessions, Answers.To(_a, _b, _c).Count);
 
-        Assert.True(_a.Board.Standing.IsTransferred);
+        Assert.True(_a.Shared.MemberState.IsTransferred);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class JoiningTests : ILogger
 
         Assert.Equal(Sessions, before.Concat(after).Distinct().Count());
         Assert.Equal(Sessions, before.Count + after.Count);
-        Assert.True(_a.Board.Standing.IsTransferred);
+        Assert.True(_a.Shared.MemberState.IsTransferred);
     }
 
     [Fact]
@@ -87,13 +87,13 @@ public sealed class JoiningTests : ILogger
         Fill(_b, _c);
         _a.See(new ViewMember(B), new ViewMember(C));
         Answers.To(_a, _c);
-        Assert.False(_a.Board.Standing.IsTransferred);
+        Assert.False(_a.Shared.MemberState.IsTransferred);
 
         for (var tries = 0; tries < 4; tries++) _a.Tick(PageTimeout);
         Answers.To(_a, _c);
 
-        Assert.True(_a.Board.Standing.IsTransferred);
-        Assert.Equal(Sessions, _a.Board.Sessions.LiveCount);
+        Assert.True(_a.Shared.MemberState.IsTransferred);
+        Assert.Equal(Sessions, _a.Shared.Sessions.LiveCount);
     }
 
     [Fact]
@@ -104,13 +104,13 @@ public sealed class JoiningTests : ILogger
         _c.Merge(new(Pieces.Id(2), Written()));
         _a.See(new ViewMember(B), Unreachable(C));
         Answers.To(_a, _b);
-        Assert.False(_a.Board.Standing.IsTransferred);
+        Assert.False(_a.Shared.MemberState.IsTransferred);
 
         _a.See(new ViewMember(B), new ViewMember(C));
         Answers.To(_a, _b, _c);
 
-        Assert.True(_a.Board.Standing.IsTransferred);
-        Assert.Equal(2, _a.Board.Sessions.LiveCount);
+        Assert.True(_a.Shared.MemberState.IsTransferred);
+        Assert.Equal(2, _a.Shared.Sessions.LiveCount);
     }
 
     [Fact]
@@ -122,11 +122,11 @@ public sealed class JoiningTests : ILogger
         _b.Merge(new(Pieces.Id(1), Written()));
 
         _a.See(new ViewMember(B));
-        Assert.False(_a.Board.Standing.IsTransferred);
+        Assert.False(_a.Shared.MemberState.IsTransferred);
         Answers.To(_a, _b);
 
-        Assert.True(_a.Board.Standing.IsTransferred);
-        Assert.Equal(1, _a.Board.Sessions.LiveCount);
+        Assert.True(_a.Shared.MemberState.IsTransferred);
+        Assert.Equal(1, _a.Shared.Sessions.LiveCount);
     }
 
     [Fact]
@@ -149,8 +149,8 @@ public sealed class JoiningTests : ILogger
 
         Answers.To(_a, _b);
 
-        Assert.True(_a.Board.Standing.IsTransferred);
-        Assert.False(_a.Board.Applied.Covers([new(C.Incarnation, 51)]));
+        Assert.True(_a.Shared.MemberState.IsTransferred);
+        Assert.False(_a.Shared.Applied.Covers([new(C.Incarnation, 51)]));
     }
 
     [Fact]
@@ -163,7 +163,7 @@ public sealed class JoiningTests : ILogger
 
         _a.See();
 
-        Assert.True(_a.Board.Standing.IsTransferred);
+        Assert.True(_a.Shared.MemberState.IsTransferred);
         Assert.Equal(0, _a.Manager.Group.Streams.ReadableOf(new(C.Incarnation)));
     }
 
@@ -176,15 +176,15 @@ public sealed class JoiningTests : ILogger
         ViewMember[] others = [new(B), new(C), new(D)];
         a.See(others);
         // Before it is Up, the others are to hold everything.
-        a.Tell(new MembersChanged([Is(A, MemberStanding.Joining), .. others], IsMember: true));
+        a.Tell(new MembersChanged([Is(A, MemberPhase.Joining), .. others], IsMember: true));
         a.Tell(new NotesChanged([.. others.Select(other => new MemberNote(other.Id, IsDrained: false) { Copies = 2 })]));
         a.Tell(new MembersChanged([new(A), .. others], IsMember: true));
 
         Answers.To(a, _b, _c, d);
 
-        Assert.True(a.Board.Standing.IsTransferred);
+        Assert.True(a.Shared.MemberState.IsTransferred);
         Assert.All(Enumerable.Range(0, Sessions).Select(Pieces.Id), id =>
-            Assert.Equal(a.Board.Standing.Placement.Holds(A, id), a.Board.Sessions.TryGet(id, out _)));
+            Assert.Equal(a.Shared.MemberState.Placement.Holds(A, id), a.Shared.Sessions.TryGet(id, out _)));
     }
 
     [Fact]
@@ -226,14 +226,14 @@ public sealed class JoiningTests : ILogger
         Answers.To(_a, most: 1, _b);
         var question = _a.SentTo<DigestContent>(B).Last();
         _a.Tell(new DigestAnswer(question.ExchangeId, B, question.Index, new byte[] { 1, 2, 3 }, question.Wanted.Count, []), B);
-        Assert.Equal(0, _a.Board.Sessions.LiveCount);
+        Assert.Equal(0, _a.Shared.Sessions.LiveCount);
         Assert.Contains(2043, _logged);
 
         _a.Tick(PageTimeout);
         Answers.To(_a, _b);
 
-        Assert.Equal(Sessions, _a.Board.Sessions.LiveCount);
-        Assert.Equal(1, _a.Board.Counters[Figure.RefusedMessages]);
+        Assert.Equal(Sessions, _a.Shared.Sessions.LiveCount);
+        Assert.Equal(1, _a.Shared.Counters[NodeMetric.RefusedMessages]);
     }
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;

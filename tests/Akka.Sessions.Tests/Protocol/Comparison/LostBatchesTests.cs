@@ -45,7 +45,7 @@ public sealed class LostBatchesTests
 
         Answers.To(_a, _b, _c);
         _a.Tick();
-        Assert.True(_a.Board.Sessions.TryGet(Lost, out _));
+        Assert.True(_a.Shared.Sessions.TryGet(Lost, out _));
         Assert.NotNull(Inbox);
 
         Report(B, C);
@@ -121,7 +121,7 @@ public sealed class LostBatchesTests
         Answers.To(_a, _b, _c);
         _a.Tick();
 
-        Assert.True(_a.Board.Sessions.TryGet(Lost, out _));
+        Assert.True(_a.Shared.Sessions.TryGet(Lost, out _));
         Assert.Equal((1, 3), (Inbox!.Cursor, Inbox.Compared));
         // When it is back, it sends them.
         _a.See(new ViewMember(B), new ViewMember(C), new ViewMember(D));
@@ -147,11 +147,11 @@ public sealed class LostBatchesTests
         Answers.To(a, _c);
         a.Tick(TimeSpan.FromSeconds(1));
         SessionToken[] last = [new(D.Incarnation, 3)];
-        Assert.True(a.Board.Applied.Covers(last));
+        Assert.True(a.Shared.Applied.Covers(last));
 
         a.See(new ViewMember(C), new ViewMember(D));
 
-        Assert.False(a.Board.Applied.Covers(last));
+        Assert.False(a.Shared.Applied.Covers(last));
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class LostBatchesTests
 
         // Nor was A told of entries that others hold, so HybridCache must not use its copies of any.
         var written = new List<string?>();
-        a.Board.Sessions.EntryWritten = written.Add;
+        a.Shared.Sessions.EntryWritten = written.Add;
         Answers.To(a, new DigestMember(D));
         Assert.Equal([null], written);
     }
@@ -187,7 +187,7 @@ public sealed class LostBatchesTests
         _a.See(Unreachable(B), Unreachable(C), Unreachable(D));
         _a.Tick();
 
-        Assert.False(_a.Board.Applied.Covers([new(D.Incarnation, 9)]));
+        Assert.False(_a.Shared.Applied.Covers([new(D.Incarnation, 9)]));
     }
 
     private void Report(params MemberId[] members)

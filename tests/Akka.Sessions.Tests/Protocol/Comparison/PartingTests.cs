@@ -32,10 +32,10 @@ public sealed class PartingTests
         member.Forget();
 
         member.Forget(after: TimeSpan.FromMinutes(11));
-        Assert.Equal(isParted, member.Board.Sessions.TryGet(Pieces.Id(1), out _));
+        Assert.Equal(isParted, member.Shared.Sessions.TryGet(Pieces.Id(1), out _));
 
         member.Forget(after: TimeSpan.FromMinutes(10));
-        Assert.False(member.Board.Sessions.TryGet(Pieces.Id(1), out _));
+        Assert.False(member.Shared.Sessions.TryGet(Pieces.Id(1), out _));
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class PartingTests
 
         member.Forget(after: TimeSpan.FromDays(10));
 
-        Assert.True(member.Board.Sessions.TryGet(Pieces.Id(1), out _));
+        Assert.True(member.Shared.Sessions.TryGet(Pieces.Id(1), out _));
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class PartingTests
 
         member.Forget(after: TimeSpan.FromMinutes(11));
 
-        Assert.True(member.Board.Sessions.TryGet(Pieces.Id(1), out var session));
+        Assert.True(member.Shared.Sessions.TryGet(Pieces.Id(1), out var session));
         Assert.Equal(0, session.State.Attributes.Count);
     }
 

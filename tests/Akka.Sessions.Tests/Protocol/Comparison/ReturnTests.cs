@@ -30,16 +30,16 @@ public sealed class ReturnTests
     public void What_was_held_before_is_there_when_the_member_is_complete_and_has_kept_its_stamps_and_its_idleness()
     {
         var member = new ManagerInMemory(Former(contactBefore: TimeSpan.FromMinutes(1)));
-        Assert.False(member.Board.Standing.IsTransferred);
+        Assert.False(member.Shared.MemberState.IsTransferred);
 
         member.See();
 
-        Assert.True(member.Board.Standing.IsTransferred);
-        Assert.Empty(member.Board.Former);
-        Assert.True(member.Board.Sessions.TryGet(Ids.Live, out var live));
+        Assert.True(member.Shared.MemberState.IsTransferred);
+        Assert.Empty(member.Shared.Former);
+        Assert.True(member.Shared.Sessions.TryGet(Ids.Live, out var live));
         Assert.Equal(Written("a").Attributes, live.State.Attributes);
         Assert.Equal(TimeSpan.FromMinutes(15), live.AgeAt(member.Moment, TimeSpan.FromMinutes(20)).Idle);
-        Assert.True(member.Board.Sessions.TryGet(Ids.Over, out var over));
+        Assert.True(member.Shared.Sessions.TryGet(Ids.Over, out var over));
         Assert.True(over.State.IsEnded);
     }
 
@@ -52,7 +52,7 @@ public sealed class ReturnTests
 
         member.Forget(after: TimeSpan.FromMinutes(6));
 
-        Assert.True(member.Board.Sessions.TryGet(Ids.Live, out var live));
+        Assert.True(member.Shared.Sessions.TryGet(Ids.Live, out var live));
         Assert.Equal(SessionEndReason.Expired, live.State.End?.Reason);
     }
 
@@ -64,9 +64,9 @@ public sealed class ReturnTests
 
         member.Tick();
 
-        Assert.True(member.Board.Standing.IsTransferred);
-        Assert.False(member.Board.Sessions.TryGet(Ids.Live, out _));
-        Assert.True(member.Board.Sessions.TryGet(Ids.Over, out _));
+        Assert.True(member.Shared.MemberState.IsTransferred);
+        Assert.False(member.Shared.Sessions.TryGet(Ids.Live, out _));
+        Assert.True(member.Shared.Sessions.TryGet(Ids.Over, out _));
     }
 
     [Fact]
@@ -80,8 +80,8 @@ public sealed class ReturnTests
 
         member.See();
 
-        Assert.False(member.Board.Sessions.TryGet(left, out _));
-        Assert.True(member.Board.Sessions.TryGet(ended, out _));
+        Assert.False(member.Shared.Sessions.TryGet(left, out _));
+        Assert.True(member.Shared.Sessions.TryGet(ended, out _));
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class ReturnTests
         member.Tick();
         Assert.Empty(Compared(B));
         Answers.To(member, new DigestMember(B));
-        Assert.True(member.Board.Standing.IsTransferred);
+        Assert.True(member.Shared.MemberState.IsTransferred);
 
         member.See(donor, Unreachable(C), new ViewMember(D));
         member.Tick();
@@ -115,7 +115,7 @@ public sealed class ReturnTests
         DigestMember[] others = [new(B), new(C), new(D)];
         member.See([.. others.Select(other => new ViewMember(other.Id))]);
         member.Tell(new NotesChanged([.. others.Select(other => new MemberNote(other.Id, IsDrained: false) { Copies = 2 })]));
-        Assert.False(member.Board.Standing.Placement.Holds(A, Ids.Live));
+        Assert.False(member.Shared.MemberState.Placement.Holds(A, Ids.Live));
 
         // Between any two steps there is a tick, so it begins to hand over what it has brought before it has brought everything.
         var compared = new HashSet<MemberId>();
@@ -125,7 +125,7 @@ public sealed class ReturnTests
             while (member.Sent.Find(sent => sent.Message is DigestOffer or DigestContent) is { Message: { } message } next)
             {
                 member.Sent.Remove(next);
-                if (message is DigestOffer { IsJoining: false, Only: { } only } && only.Any(member.Board.Sessions.Buckets.IsOurs))
+                if (message is DigestOffer { IsJoining: false, Only: { } only } && only.Any(member.Shared.Sessions.Buckets.IsOurs))
                     compared.Add(next.To);
                 member.TellAtOnce([Array.Find(others, other => other.Id == next.To)!.Reply(message), Signal.Announce], next.To);
             }

@@ -23,8 +23,8 @@ public sealed class BlindEndTests
 
         Assert.False(receipt.IsSatisfied);
         Assert.True(Assert.Single(_a.Offered).State.End?.IsInvalidated);
-        Assert.True(_a.Board.Sessions.HasEnded(Id));
-        Assert.Equal(0, _a.Board.Counters[Figure.Invalidated]);
+        Assert.True(_a.Shared.Sessions.HasEnded(Id));
+        Assert.Equal(0, _a.Shared.Counters[NodeMetric.Invalidated]);
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class BlindEndTests
     {
         _a.Tell(new InvalidateRequest(Id, new(), new(CommitLevel.One)) { WasSought = true, IsUnanswered = true });
 
-        Assert.True(_a.Board.Sessions.HasEnded(Id));
+        Assert.True(_a.Shared.Sessions.HasEnded(Id));
     }
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class BlindEndTests
 
         for (var sent = 0; sent < 2000; sent++) Assert.Equal(sent < Room, (await EndAsync(Pieces.Id(1 + (sent % ids)))).IsSatisfied);
 
-        Assert.True(_a.Board.Sessions.HasEnded(Id));
+        Assert.True(_a.Shared.Sessions.HasEnded(Id));
         Assert.Equal(1 + Room, _a.Manager.Group.Tombstones);
         _a.Forget();
         _a.Forget(TimeSpan.FromHours(1));

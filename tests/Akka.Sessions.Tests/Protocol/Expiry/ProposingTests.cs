@@ -28,7 +28,7 @@ public sealed class ProposingTests
     [Fact]
     public void Only_members_that_serve_are_asked() => Assert.Equal(
         [B],
-        new Chamber(View(new(B), Is(C, MemberStanding.Joining), Refused(D))).Propose(1).Messages.Select(m => m.To));
+        new Chamber(View(new(B), Is(C, MemberPhase.Joining), Refused(D))).Propose(1).Messages.Select(m => m.To));
 
     [Fact]
     public void A_session_that_is_not_due_here_is_not_proposed()

@@ -22,7 +22,7 @@ public abstract class SecondHolderTests
         _a = new(copies == All ? "" : $"copies = {copies}", NullLogger.Instance);
         _a.See(new ViewMember(B), new ViewMember(C));
         _a.Tell(new NotesChanged([.. new[] { B, C }.Select(member => new MemberNote(member, IsDrained: false) { Copies = copies })]));
-        var (view, placement) = (_a.Board.Standing.View, _a.Board.Standing.Placement);
+        var (view, placement) = (_a.Shared.MemberState.View, _a.Shared.MemberState.Placement);
         _id = Enumerable.Range(0, 1000).Select(Pieces.Id)
             .First(id => placement.Holds(A, id) && placement.Holds(B, id) && ExpiryMember.Of(id, view, placement: placement) == B);
         var state = SessionState.Empty.Write(new() { Created = Now, Accessed = Now }, Now, B.Incarnation).State;

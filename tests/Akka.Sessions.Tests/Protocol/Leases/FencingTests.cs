@@ -109,7 +109,7 @@ public sealed class FencingTests
         state.Attributes.TryGetValue(Name, out var value) ? Encoding.UTF8.GetString(value.Span) : null;
 
     private static SessionState StateIn(ManagerInMemory member, SessionId id) =>
-        member.Board.Sessions.TryGet(id, out var handle) ? handle.State : SessionState.Empty;
+        member.Shared.Sessions.TryGet(id, out var handle) ? handle.State : SessionState.Empty;
 
     private void Write(string value) => _a.Tell(new CommitRequest(Id, Set(value), new(CommitLevel.Majority)) { IsLeased = true });
 
@@ -118,7 +118,7 @@ public sealed class FencingTests
     private SessionState Brought(SessionId id)
     {
         _a.Tell(new MembersChanged([], IsMember: false));
-        var next = new ManagerInMemory(new PreviousIncarnation(_a.Board.Sessions, new(_a.Moment, View(B), new Dictionary<string, Moment>())));
+        var next = new ManagerInMemory(new PreviousIncarnation(_a.Shared.Sessions, new(_a.Moment, View(B), new Dictionary<string, Moment>())));
         next.See();
         return StateIn(next, id);
     }

@@ -3,7 +3,7 @@ namespace Akka.Sessions.Tests.Leases;
 /// <summary>Who takes part, what becomes of them, and when the others hear of it.</summary>
 internal sealed partial class LeaseCluster
 {
-    private readonly Dictionary<MemberId, MemberStanding> _members = [];
+    private readonly Dictionary<MemberId, MemberPhase> _members = [];
     private readonly HashSet<MemberId> _unreachable = [];
     private readonly HashSet<MemberId> _cutOff = [];
     private readonly HashSet<MemberId> _behind = [];
@@ -27,12 +27,12 @@ internal sealed partial class LeaseCluster
             foreach (var (stream, number) in other.Applied) life.Applied[stream] = Math.Max(number, life.Applied.GetValueOrDefault(stream));
         }
 
-        _members[life.Id] = MemberStanding.Joining;
+        _members[life.Id] = MemberPhase.Joining;
         TellAll();
         After(Between(100, 700), () =>
         {
             if (!_members.ContainsKey(life.Id)) return;
-            _members[life.Id] = MemberStanding.Up;
+            _members[life.Id] = MemberPhase.Up;
             TellAll();
         });
         After(TimeSpan.Zero, Tick);
@@ -48,7 +48,7 @@ internal sealed partial class LeaseCluster
     private void Strike()
     {
         if (_isInTrouble) return;
-        LeaseMember[] able = [.. Living.Where(life => _members.GetValueOrDefault(life.Id) is MemberStanding.Up)];
+        LeaseMember[] able = [.. Living.Where(life => _members.GetValueOrDefault(life.Id) is MemberPhase.Up)];
         if (able.Length == 0) return;
         var one = able[Random.Next(able.Length)];
         switch (Random.Next(4))
@@ -101,7 +101,7 @@ internal sealed partial class LeaseCluster
 
     private void Leave(LeaseMember one)
     {
-        _members[one.Id] = MemberStanding.Leaving;
+        _members[one.Id] = MemberPhase.Leaving;
         TellAll();
         After(Between(300, 900), () =>
         {

@@ -5,7 +5,7 @@ internal sealed class LeaseMember
 {
     private readonly LeaseCluster _cluster;
     private readonly LeaseHome _home;
-    private readonly LeaseTenant _tenant;
+    private readonly LeaseClient _tenant;
 
     public LeaseMember(LeaseCluster cluster, MemberId id, LeaseLimits limits)
     {

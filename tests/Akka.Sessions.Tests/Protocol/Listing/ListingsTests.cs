@@ -17,15 +17,15 @@ public sealed class ListingsTests
         _a.See(new(B), new(C), new(D));
         _a.Tell(new NotesChanged([.. Others.Select(member => new MemberNote(member, IsDrained: false) { Copies = 2 })]));
         // As if the others had got what they should hold.
-        foreach (var bucket in Elsewhere) _a.Board.Sessions.Buckets.LetGo(bucket);
+        foreach (var bucket in Elsewhere) _a.Shared.Sessions.Buckets.LetGo(bucket);
         _a.Sent.Clear();
     }
 
-    private Placement Placement => _a.Board.Standing.Placement;
+    private Placement Placement => _a.Shared.MemberState.Placement;
 
     private int[] Elsewhere => [.. Enumerable.Range(0, Buckets.Count).Where(bucket => !Placement.Holds(A, bucket))];
 
-    private BucketSet NotHere => BucketSet.All.Except(_a.Board.Sessions.Buckets.Whole(oursAlone: false) ?? BucketSet.All);
+    private BucketSet NotHere => BucketSet.All.Except(_a.Shared.Sessions.Buckets.Whole(oursAlone: false) ?? BucketSet.All);
 
     [Fact]
     public void Each_bucket_that_is_elsewhere_is_asked_of_one_that_holds_it()
@@ -41,7 +41,7 @@ public sealed class ListingsTests
     public void A_bucket_that_has_come_since_the_caller_looked_is_asked_for_all_the_same()
     {
         var elsewhere = NotHere;
-        _a.Board.Sessions.Buckets.Complete(BucketSet.All);
+        _a.Shared.Sessions.Buckets.Complete(BucketSet.All);
 
         _ = Begin(elsewhere);
 
@@ -196,10 +196,10 @@ public sealed class ListingsTests
     {
         var id = SessionId.New();
         while (Placement.Holds(A, id)) id = SessionId.New();
-        _a.Board.Sessions.Buckets.Complete(BucketSet.Of([Buckets.Of(id)]));
-        _a.Board.Sessions.Buckets.Leave(Buckets.Of(id));
+        _a.Shared.Sessions.Buckets.Complete(BucketSet.Of([Buckets.Of(id)]));
+        _a.Shared.Sessions.Buckets.Leave(Buckets.Of(id));
         _a.Tell(Creation(id));
-        Assert.True(_a.Board.Sessions.TryGet(id, out var handle));
+        Assert.True(_a.Shared.Sessions.TryGet(id, out var handle));
         handle.IsPartial = true;
 
         _a.Tell(new ListRequest(5, BucketSet.Of([Buckets.Of(id)]), new() { Count = 100 }), B);

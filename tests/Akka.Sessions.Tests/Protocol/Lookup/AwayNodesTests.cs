@@ -18,16 +18,16 @@ public sealed class AwayNodesTests
     {
         Remove(Unreachable(B));
         _a.Tick(TimeSpan.FromSeconds(299));
-        Assert.Equal((MayComeBack, true), (LookFor(_a), _a.Board.IsAnyNodeAway));
+        Assert.Equal((MayComeBack, true), (LookFor(_a), _a.Shared.IsAnyNodeAway));
 
         _a.Tick(TimeSpan.FromSeconds(1));
-        Assert.Equal((Certain, false), (LookFor(_a), _a.Board.IsAnyNodeAway));
+        Assert.Equal((Certain, false), (LookFor(_a), _a.Shared.IsAnyNodeAway));
     }
 
     [Fact]
     public void A_node_that_has_left_brings_nothing()
     {
-        Remove(Is(B, MemberStanding.Leaving));
+        Remove(Is(B, MemberPhase.Leaving));
 
         Assert.Equal(Certain, LookFor(_a));
     }

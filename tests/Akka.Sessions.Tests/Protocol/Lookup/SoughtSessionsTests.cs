@@ -17,13 +17,13 @@ public sealed class SoughtSessionsTests
         _a.Tick();
         _a.See(new ViewMember(B), new ViewMember(C));
         Say(B, C);
-        _id = Enumerable.Range(0, 100).Select(Pieces.Id).First(id => !_a.Board.Standing.Placement.Holds(A, id));
+        _id = Enumerable.Range(0, 100).Select(Pieces.Id).First(id => !_a.Shared.MemberState.Placement.Holds(A, id));
         _newId = Buckets.NewIdBeside(_id, SessionId.MaxBits);
-        foreach (var bucket in _a.Board.Sessions.Buckets.Leaving.ToArray()) _a.Board.Sessions.Buckets.LetGo(bucket);
+        foreach (var bucket in _a.Shared.Sessions.Buckets.Leaving.ToArray()) _a.Shared.Sessions.Buckets.LetGo(bucket);
     }
 
     private IEnumerable<string> Names =>
-        _a.Board.Sessions.TryGet(_id, out var guest) ? guest.State.Attributes.LiveNames.Order() : [];
+        _a.Shared.Sessions.TryGet(_id, out var guest) ? guest.State.Attributes.LiveNames.Order() : [];
 
     [Fact]
     public void What_is_written_while_a_holder_answers_is_not_missed()
@@ -43,7 +43,7 @@ public sealed class SoughtSessionsTests
         _a.Tell(Batch(1, new SessionPiece(_id, Written("found").Invalidate(Now, B.Incarnation).Delta)), B);
         Answer(_id, Written("found"));
 
-        Assert.True(_a.Board.Sessions.HasEnded(_id));
+        Assert.True(_a.Shared.Sessions.HasEnded(_id));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class SoughtSessionsTests
         _a.Tell(Batch(1, new SessionPiece(_id, Written("since"))), B);
         Answer(_id, Written("found").MoveTo(_newId, Now, B.Incarnation).Old.State);
 
-        Assert.True(_a.Board.Sessions.TryGet(_newId, out var moved) && _a.Board.Sessions.IsPartial(moved));
+        Assert.True(_a.Shared.Sessions.TryGet(_newId, out var moved) && _a.Shared.Sessions.IsPartial(moved));
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class SoughtSessionsTests
         _a.Tell(Batch(1, new SessionPiece(_id, Written("part"))), B);
         _a.See(new ViewMember(B), new ViewMember(C));
         Say(B, C);
-        Assert.False(_a.Board.Standing.Placement.Holds(A, _id));
+        Assert.False(_a.Shared.MemberState.Placement.Holds(A, _id));
         Assert.Equal(["part"], Names);
 
         _a.Tell(new LookupRequest(_id) { IsToUse = true }, B);
@@ -106,7 +106,7 @@ public sealed class SoughtSessionsTests
     [Fact]
     public void A_holder_that_waits_in_vain_for_what_the_other_one_has_seen_does_not_say_that_it_has_all()
     {
-        var held = Enumerable.Range(0, 100).Select(Pieces.Id).First(id => _a.Board.Standing.Placement.Holds(A, id));
+        var held = Enumerable.Range(0, 100).Select(Pieces.Id).First(id => _a.Shared.MemberState.Placement.Holds(A, id));
         _a.Tell(Batch(1, new SessionPiece(held, Written("first"))), B);
 
         _a.Tell(new LookupRequest(held) { IsToUse = true, Seen = [new(new(C.Incarnation), 9)] }, B);
@@ -119,12 +119,12 @@ public sealed class SoughtSessionsTests
     [Fact]
     public void A_session_that_the_application_names_is_looked_for_before_it_is_created_again()
     {
-        var id = Enumerable.Range(0, 100).Select(i => SessionId.OfApplication($"room-{i}")).First(id => !_a.Board.Standing.Placement.Holds(A, id));
+        var id = Enumerable.Range(0, 100).Select(i => SessionId.OfApplication($"room-{i}")).First(id => !_a.Shared.MemberState.Placement.Holds(A, id));
         var changes = new SessionChanges { Attributes = new Dictionary<string, byte[]?> { ["new"] = [1] }, Created = Now };
         _a.Tell(new CommitRequest(id, changes, new(CommitLevel.None)));
         Answer(id, Written("found"));
 
-        Assert.True(_a.Board.Sessions.TryGet(id, out var room));
+        Assert.True(_a.Shared.Sessions.TryGet(id, out var room));
         Assert.Equal(["found", "new"], room.State.Attributes.LiveNames.Order());
     }
 

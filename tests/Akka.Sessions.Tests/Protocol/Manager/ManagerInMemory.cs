@@ -10,7 +10,7 @@ internal sealed class ManagerInMemory : IManagerPort, ISessionPort, IOffersPort
     private readonly Queue<object> _toSelf = new();
     private readonly Queue<(SessionHandle Session, object Message)> _toSessions = new();
     private readonly StoppedClock _clock = new();
-    private readonly SessionSurroundings _sessions;
+    private readonly SessionContext _sessions;
     private readonly Offers _offers;
 
     /// <param name="former">What this node held before.</param>
@@ -26,10 +26,10 @@ internal sealed class ManagerInMemory : IManagerPort, ISessionPort, IOffersPort
     public ManagerInMemory(string hocon, ILogger log, string seedNodes = "", params PreviousIncarnation[] former)
     {
         var settings = SettingsTests.Read(hocon);
-        Board = new ManagerBoard(A) { Former = former };
-        _sessions = new SessionSurroundings(A.Incarnation, this, Board.Sessions, settings, _clock) { Counters = Board.Counters };
+        Shared = new SharedNodeState(A) { Former = former };
+        _sessions = new SessionContext(A.Incarnation, this, Shared.Sessions, settings, _clock) { Counters = Shared.Counters };
         _offers = new Offers(A, settings.Replication.BatchSize, this);
-        var surroundings = new ManagerSurroundings(A, ProtocolVersion.Current, settings, Board, _clock, log, () => 7, seedNodes)
+        var surroundings = new ManagerContext(A, ProtocolVersion.Current, settings, Shared, _clock, log, () => 7, seedNodes)
         {
             Shown = Shown,
         };
@@ -44,7 +44,7 @@ internal sealed class ManagerInMemory : IManagerPort, ISessionPort, IOffersPort
     /// <summary>Sessions that have an actor.</summary>
     public HashSet<SessionHandle> Actors { get; } = [];
 
-    public ManagerBoard Board { get; }
+    public SharedNodeState Shared { get; }
 
     public Moment Moment => _clock.GetMoment();
 

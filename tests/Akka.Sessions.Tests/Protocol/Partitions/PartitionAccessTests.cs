@@ -26,7 +26,7 @@ public sealed class PartitionAccessTests
         _a.Tell(new PartitionReply(question.Id, true, payload), C);
         _a.Tell(new PartitionReply(question.Id, true, new byte[] { 0xFF, 1, 2 }), B);
         Assert.False(answer.Task.IsCompleted);
-        Assert.Equal(1, _a.Board.Counters[Figure.RefusedMessages]);
+        Assert.Equal(1, _a.Shared.Counters[NodeMetric.RefusedMessages]);
 
         _a.Tell(new PartitionReply(question.Id, true, payload), B);
         var part = await answer.Task;
@@ -77,7 +77,7 @@ public sealed class PartitionAccessTests
         _a.Tell(new PartitionWritten(piece, commit));
 
         Assert.Equal(piece, Assert.Single(_a.Offered));
-        Assert.Equal(isHere, _a.Board.Sessions.TryGet(piece.Id, out _));
+        Assert.Equal(isHere, _a.Shared.Sessions.TryGet(piece.Id, out _));
         Assert.False(commit.Task.IsCompleted);
         foreach (var member in new[] { B, C }) _a.Tell(new Cursors(member, 0, [new(new(A.Incarnation), 1)]), member);
         Assert.True(commit.Task.IsCompletedSuccessfully);
@@ -89,7 +89,7 @@ public sealed class PartitionAccessTests
         A.Incarnation);
 
     private CacheKey KeyWhere(bool isHere) => Enumerable.Range(0, 1000).Select(at => CacheKey.Of($"{at}"))
-        .First(key => _a.Board.Standing.Placement.Holds(A, CacheKey.IdOf(key.Partition)) == isHere);
+        .First(key => _a.Shared.MemberState.Placement.Holds(A, CacheKey.IdOf(key.Partition)) == isHere);
 
     private SessionState AnswerTo(CacheKey key)
     {

@@ -64,7 +64,7 @@ public sealed class ArrivalTests
         return table;
     }
 
-    private SessionEndReason? End => _member.Board.Sessions.TryGet(Pieces.Id(1), out var session) ? session.State.End?.Reason : null;
+    private SessionEndReason? End => _member.Shared.Sessions.TryGet(Pieces.Id(1), out var session) ? session.State.End?.Reason : null;
 
     private static MergeRequest Arrival(TimeSpan idleFor)
     {

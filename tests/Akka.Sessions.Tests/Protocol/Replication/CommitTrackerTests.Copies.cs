@@ -111,10 +111,10 @@ public sealed partial class CommitTrackerTests
     public void Only_one_side_of_a_cut_has_a_majority_whoever_stands_in_for_holders_there()
     {
         var placement = Placement.On([A, B], 2);
-        Track(View(Is(B, MemberStanding.Up), Unreachable(C), Unreachable(D)), CommitLevel.Majority, placement: placement);
+        Track(View(Is(B, MemberPhase.Up), Unreachable(C), Unreachable(D)), CommitLevel.Majority, placement: placement);
         Assert.False(Receipt!.IsSatisfied);
 
-        Track(View(Is(B, MemberStanding.Up), Is(C, MemberStanding.Up), Unreachable(D)), CommitLevel.Majority, placement: placement);
+        Track(View(Is(B, MemberPhase.Up), Is(C, MemberPhase.Up), Unreachable(D)), CommitLevel.Majority, placement: placement);
         Assert.Null(Receipt);
         Acknowledge(B, 7);
         Assert.True(Receipt!.IsSatisfied);

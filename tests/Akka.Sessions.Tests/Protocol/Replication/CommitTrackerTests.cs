@@ -95,7 +95,7 @@ public sealed partial class CommitTrackerTests
     [Fact]
     public void A_weakly_up_member_counts_in_no_majority_but_may_be_the_one()
     {
-        var view = View(Is(B, MemberStanding.WeaklyUp), Is(C, MemberStanding.Up));
+        var view = View(Is(B, MemberPhase.WeaklyUp), Is(C, MemberPhase.Up));
 
         Track(view, CommitLevel.Majority);
         Assert.Null(Receipt);
@@ -117,18 +117,18 @@ public sealed partial class CommitTrackerTests
         Assert.Null(Receipt);
         Acknowledge(B, 7);
         Assert.Null(Receipt);
-        _tracker.OnView(View(Is(B, MemberStanding.Up), Unreachable(C)));
+        _tracker.OnView(View(Is(B, MemberPhase.Up), Unreachable(C)));
 
         Assert.False(Receipt!.IsSatisfied);
         Assert.Equal([C], Receipt.Missing);
-        Track(View(Is(B, MemberStanding.Up), Unreachable(C)), CommitLevel.All);
+        Track(View(Is(B, MemberPhase.Up), Unreachable(C)), CommitLevel.All);
         Assert.False(Receipt!.IsSatisfied);
     }
 
     [Fact]
     public void A_commit_that_must_not_wait_for_the_dead_counts_only_reachable_members()
     {
-        Track(View(Is(B, MemberStanding.Up), Unreachable(C)), CommitLevel.All, reachableOnly: true);
+        Track(View(Is(B, MemberPhase.Up), Unreachable(C)), CommitLevel.All, reachableOnly: true);
         Assert.Null(Receipt);
         Acknowledge(B, 7);
 
@@ -141,7 +141,7 @@ public sealed partial class CommitTrackerTests
         Track(View(B, C), CommitLevel.All);
         Assert.Null(Receipt);
         Acknowledge(C, 7);
-        _tracker.OnView(View(Is(B, MemberStanding.Up), Unreachable(C)));
+        _tracker.OnView(View(Is(B, MemberPhase.Up), Unreachable(C)));
         Acknowledge(B, 7);
 
         Assert.True(Receipt!.IsSatisfied);
@@ -152,7 +152,7 @@ public sealed partial class CommitTrackerTests
     {
         Track(View(B, C, D), CommitLevel.Majority);
         Assert.Null(Receipt);
-        _tracker.OnView(View(Is(B, MemberStanding.Up), Unreachable(C), Unreachable(D)));
+        _tracker.OnView(View(Is(B, MemberPhase.Up), Unreachable(C), Unreachable(D)));
 
         Assert.False(Receipt!.IsSatisfied);
     }
@@ -190,7 +190,7 @@ public sealed partial class CommitTrackerTests
     [Fact]
     public void Refused_and_joining_members_are_not_waited_for()
     {
-        Track(View(Refused(B), Is(C, MemberStanding.Joining)), CommitLevel.All);
+        Track(View(Refused(B), Is(C, MemberPhase.Joining)), CommitLevel.All);
 
         Assert.True(Receipt!.IsSatisfied);
         Assert.Equal([C], Receipt.Missing);

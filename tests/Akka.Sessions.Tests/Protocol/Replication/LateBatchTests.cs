@@ -14,7 +14,7 @@ public sealed class LateBatchTests
 
     public LateBatchTests() => _a.See(new ViewMember(B), new ViewMember(C));
 
-    private TimeSpan Idle => _a.Board.Sessions.TryGet(Id, out var session)
+    private TimeSpan Idle => _a.Shared.Sessions.TryGet(Id, out var session)
         ? session.AgeAt(_a.Moment, TimeSpan.FromMinutes(20)).Idle
         : throw new InvalidOperationException("The session is not here.");
 

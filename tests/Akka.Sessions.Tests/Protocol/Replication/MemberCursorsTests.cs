@@ -25,9 +25,9 @@ public sealed class MemberCursorsTests
         _cursors.Advance(A, Mine, 9);
         _cursors.Learn(new(B, 0, [new(Mine, 9)]));
 
-        Assert.Equal(0, _cursors.AcknowledgedByAll(Mine, View(Is(B, MemberStanding.Up), Is(C, MemberStanding.Joining))));
-        Assert.Equal(0, _cursors.AcknowledgedByAll(Mine, View(Is(B, MemberStanding.Up), Unreachable(C))));
-        Assert.Equal(9, _cursors.AcknowledgedByAll(Mine, View(Is(B, MemberStanding.Up), Refused(C))));
+        Assert.Equal(0, _cursors.AcknowledgedByAll(Mine, View(Is(B, MemberPhase.Up), Is(C, MemberPhase.Joining))));
+        Assert.Equal(0, _cursors.AcknowledgedByAll(Mine, View(Is(B, MemberPhase.Up), Unreachable(C))));
+        Assert.Equal(9, _cursors.AcknowledgedByAll(Mine, View(Is(B, MemberPhase.Up), Refused(C))));
     }
 
     [Fact]

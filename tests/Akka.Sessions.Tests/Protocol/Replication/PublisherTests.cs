@@ -119,7 +119,7 @@ public sealed class PublisherTests
     [Fact]
     public void A_member_that_is_leaving_is_sent_what_the_topic_no_longer_brings_it()
     {
-        _a.See(new ViewMember(B, MemberStanding.Leaving));
+        _a.See(new ViewMember(B, MemberPhase.Leaving));
 
         Write(CommitLevel.One);
 

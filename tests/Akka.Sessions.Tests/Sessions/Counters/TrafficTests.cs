@@ -13,7 +13,7 @@ public sealed class TrafficTests
         _traffic.Published("batch", 100);
         _traffic.ForgetAllBut(new View(A, [new(B), new(C, IsReachable: false)]));
         _traffic.Published("batch", 10);
-        _traffic.ForgetAllBut(new View(A, [new(B, MemberStanding.Leaving), new(C, IsReachable: false)]));
+        _traffic.ForgetAllBut(new View(A, [new(B, MemberPhase.Leaving), new(C, IsReachable: false)]));
         _traffic.Published("batch", 1);
 
         Assert.Equal(((2L, 110L), (1L, 100L)), (_traffic.PublishedTo(B), _traffic.PublishedTo(C)));

@@ -103,7 +103,7 @@ public sealed class SessionEventQueueTests
         Assert.True(SpinWait.SpinUntil(time.TryEndWait, WaitTimeout));
         Assert.True(SpinWait.SpinUntil(() => others.Contains(1), WaitTimeout));
         Assert.Equal([0], stuck);
-        Assert.Equal(1, _counters[Figure.DroppedEvents]);
+        Assert.Equal(1, _counters[NodeMetric.DroppedEvents]);
 
         gate.Set();
         opened.SetResult();
@@ -129,10 +129,10 @@ public sealed class SessionEventQueueTests
         });
 
         for (var i = 0; i < 50; i++) queue.Tell(Set(Pieces.Id(1), (byte)i));
-        Assert.InRange(_counters[Figure.DroppedEvents], 47, 48);
+        Assert.InRange(_counters[NodeMetric.DroppedEvents], 47, 48);
 
         gate.SetResult();
-        var kept = 50 - (int)_counters[Figure.DroppedEvents];
+        var kept = 50 - (int)_counters[NodeMetric.DroppedEvents];
         Assert.True(SpinWait.SpinUntil(() => handled.Count == kept, WaitTimeout));
     }
 
@@ -186,7 +186,7 @@ public sealed class SessionEventQueueTests
         for (var other = 2; other < 200; other++) queue.Tell(Set(Pieces.Id(other), 0));
 
         gate.SetResult();
-        Assert.Equal(0, _counters[Figure.DroppedEvents]);
+        Assert.Equal(0, _counters[NodeMetric.DroppedEvents]);
     }
 
     [Fact]

@@ -19,14 +19,14 @@ public sealed class GuestSessionsTests
         _a.Tick();
         _a.See(new ViewMember(B), new ViewMember(C));
         HoldOn(copies: 2);
-        var placement = _a.Board.Standing.Placement;
+        var placement = _a.Shared.MemberState.Placement;
         _elsewhere = Enumerable.Range(0, 100).Select(Pieces.Id).First(id => !placement.Holds(A, id));
         _here = Enumerable.Range(0, 100).Select(Pieces.Id).First(id => placement.Holds(A, id));
         // All that A had when it was alone is where it belongs.
-        foreach (var bucket in _a.Board.Sessions.Buckets.Leaving.ToArray()) _a.Board.Sessions.Buckets.LetGo(bucket);
+        foreach (var bucket in _a.Shared.Sessions.Buckets.Leaving.ToArray()) _a.Shared.Sessions.Buckets.LetGo(bucket);
     }
 
-    private bool IsThere => _a.Board.Sessions.TryGet(_elsewhere, out _);
+    private bool IsThere => _a.Shared.Sessions.TryGet(_elsewhere, out _);
 
     [Fact]
     public void Nothing_is_kept_of_a_session_that_others_hold_and_nobody_uses_here()
@@ -34,8 +34,8 @@ public sealed class GuestSessionsTests
         _a.Tell(BatchOfB(1, _elsewhere, _here), B);
 
         Assert.False(IsThere);
-        Assert.True(_a.Board.Sessions.TryGet(_here, out _));
-        Assert.Equal(1, _a.Board.Sessions.LiveCount);
+        Assert.True(_a.Shared.Sessions.TryGet(_here, out _));
+        Assert.Equal(1, _a.Shared.Sessions.LiveCount);
     }
 
     [Fact]
@@ -43,21 +43,21 @@ public sealed class GuestSessionsTests
     {
         Use();
         _a.Tell(BatchOfB(1, _elsewhere), B);
-        Assert.True(_a.Board.Sessions.TryGet(_elsewhere, out var guest));
+        Assert.True(_a.Shared.Sessions.TryGet(_elsewhere, out var guest));
         Assert.Equal(["batch", "found"], guest.State.Attributes.LiveNames.Order());
 
         _a.Forget(Unused);
         _a.Forget(Unused);
         _a.Forget(Unused);
         Assert.False(IsThere);
-        Assert.Equal(0, _a.Board.Sessions.LiveCount);
+        Assert.Equal(0, _a.Shared.Sessions.LiveCount);
     }
 
     [Fact]
     public void It_stays_while_its_end_is_voted_on_since_requests_wait_for_that()
     {
         Use();
-        Assert.True(_a.Board.Sessions.TryGet(_elsewhere, out var guest));
+        Assert.True(_a.Shared.Sessions.TryGet(_elsewhere, out var guest));
         guest.IsVotedOn = true;
         for (var looks = 0; looks < 3; looks++) _a.Forget(Unused);
         Assert.True(IsThere);
@@ -84,7 +84,7 @@ public sealed class GuestSessionsTests
     public void It_stays_while_somebody_works_with_it()
     {
         Use();
-        Assert.True(_a.Board.Sessions.TryGet(_elsewhere, out var guest));
+        Assert.True(_a.Shared.Sessions.TryGet(_elsewhere, out var guest));
         guest.BeginUse();
 
         for (var i = 0; i < 5; i++) _a.Forget(Unused);
@@ -140,12 +140,12 @@ public sealed class GuestSessionsTests
     public void What_comes_to_a_former_holder_may_be_a_part()
     {
         // B and C are to have the bucket, and may get from others what A does not.
-        _a.Board.Sessions.Buckets.Complete([Buckets.Of(_elsewhere)]);
-        _a.Board.Sessions.Buckets.Leave(Buckets.Of(_elsewhere));
+        _a.Shared.Sessions.Buckets.Complete([Buckets.Of(_elsewhere)]);
+        _a.Shared.Sessions.Buckets.Leave(Buckets.Of(_elsewhere));
 
         _a.Tell(BatchOfB(1, _elsewhere), B);
 
-        Assert.True(_a.Board.Sessions.TryGet(_elsewhere, out var session) && _a.Board.Sessions.IsPartial(session));
+        Assert.True(_a.Shared.Sessions.TryGet(_elsewhere, out var session) && _a.Shared.Sessions.IsPartial(session));
     }
 
     [Fact]
@@ -165,11 +165,11 @@ public sealed class GuestSessionsTests
     public void A_holder_is_asked_again_when_batches_are_lost_here_for_good()
     {
         Use();
-        Assert.True(_a.Board.Sessions.TryGet(_elsewhere, out var guest) && !_a.Board.Sessions.IsPartial(guest));
+        Assert.True(_a.Shared.Sessions.TryGet(_elsewhere, out var guest) && !_a.Shared.Sessions.IsPartial(guest));
 
         LoseBatchesOfB();
 
-        Assert.True(_a.Board.Sessions.IsPartial(guest));
+        Assert.True(_a.Shared.Sessions.IsPartial(guest));
     }
 
     [Fact]
@@ -177,11 +177,11 @@ public sealed class GuestSessionsTests
     {
         _a.See(new ViewMember(B), Unreachable(C));
         _a.Tell(new CommitRequest(_elsewhere, new() { Created = Now }, new(CommitLevel.None)));
-        Assert.True(_a.Board.Sessions.TryGet(_elsewhere, out var session) && !session.IsGuest && !_a.Board.Sessions.IsPartial(session));
+        Assert.True(_a.Shared.Sessions.TryGet(_elsewhere, out var session) && !session.IsGuest && !_a.Shared.Sessions.IsPartial(session));
 
         LoseBatchesOfB();
 
-        Assert.True(_a.Board.Sessions.IsPartial(session));
+        Assert.True(_a.Shared.Sessions.IsPartial(session));
     }
 
     [Fact]
@@ -207,7 +207,7 @@ public sealed class GuestSessionsTests
         Answer();
 
         Assert.True((await commit.Task).IsSatisfied);
-        Assert.True(_a.Board.Sessions.TryGet(_elsewhere, out var guest));
+        Assert.True(_a.Shared.Sessions.TryGet(_elsewhere, out var guest));
         Assert.Equal(["found", "new"], guest.State.Attributes.LiveNames.Order());
     }
 

@@ -46,7 +46,7 @@ public sealed class SessionActorsTests
             Merge($"late-{round}", "x");
         }
 
-        Assert.True(_a.Board.Sessions.TryGet(_id, out var session));
+        Assert.True(_a.Shared.Sessions.TryGet(_id, out var session));
         Assert.Equal(9, session.State.Attributes.LiveCount);
         Assert.Equal(3, _a.Offered.Count);
     }
@@ -55,7 +55,7 @@ public sealed class SessionActorsTests
     public void An_actor_that_was_told_something_is_left_until_it_has_done_that()
     {
         Commit("cup", "1");
-        Assert.True(_a.Board.Sessions.TryGet(_id, out var session));
+        Assert.True(_a.Shared.Sessions.TryGet(_id, out var session));
 
         Assert.True(session.TryEnter());
         _a.Forget(PassivateAfter);
@@ -82,7 +82,7 @@ public sealed class SessionActorsTests
     };
 
     private string? Value(string name) =>
-        _a.Board.Sessions.TryGet(_id, out var session) && session.State.Attributes.TryGetValue(name, out var value)
+        _a.Shared.Sessions.TryGet(_id, out var session) && session.State.Attributes.TryGetValue(name, out var value)
             ? System.Text.Encoding.UTF8.GetString(value.Span)
             : null;
 }

@@ -8,7 +8,7 @@ namespace Akka.Sessions.Leases;
 /// <param name="limits">The limits.</param>
 /// <param name="homeOf">Returns the home of a session in a view, the same on every member.</param>
 /// <param name="tell">Sends to a member, which may be this one.</param>
-internal sealed class LeaseTenant(
+internal sealed class LeaseClient(
     MemberId self, LeaseLimits limits, Func<SessionId, View, MemberId> homeOf, Action<MemberId, ISessionMessage> tell)
 {
     private readonly SortedDictionary<long, Tenancy> _byNumber = [];

@@ -4,7 +4,7 @@ namespace Akka.Sessions.Comparison;
 /// Answers the comparisons that other members begin. It keeps nothing between two messages: every answer follows from the message and from
 /// the sessions that are here now.
 /// </summary>
-internal sealed class DigestAnswers(MemberId self, IDigestedSessions sessions, int maxPageBytes)
+internal sealed class DigestResponder(MemberId self, IDigestedSessions sessions, int maxPageBytes)
 {
     // An entry has two numbers, and its bucket adds a little.
     private const int EntryBytes = 16;

@@ -1,4 +1,4 @@
-namespace Akka.Sessions.Board;
+namespace Akka.Sessions.SharedState;
 
 /// <summary>What an earlier life of this node, in the same process, had when it was removed from its cluster.</summary>
 /// <param name="Sessions">Its sessions as last published.</param>

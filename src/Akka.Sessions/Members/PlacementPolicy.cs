@@ -5,7 +5,7 @@ namespace Akka.Sessions.Members;
 /// elsewhere before it goes. While one cannot be reached, another one stands in. While members want different numbers of copies, the highest
 /// counts. Those of earlier releases don't say a number, and have all sessions.
 /// </summary>
-internal sealed class Placing(ManagerSurroundings node, MemberNotes notes)
+internal sealed class PlacementPolicy(ManagerContext node, MemberNotes notes)
 {
     private (MemberId[] All, MemberId[] Unreachable) _members = ([], []);
     private int _copies = node.Settings.Copies;
@@ -33,14 +33,14 @@ internal sealed class Placing(ManagerSurroundings node, MemberNotes notes)
     // If all are drained, they hold the sessions anyway: somebody must.
     private MemberId[] MembersOf(View view)
     {
-        ViewMember[] full = [.. view.Members.Where(member => member is { Standing: MemberStanding.Up, IsRefused: false })];
+        ViewMember[] full = [.. view.Members.Where(member => member is { Phase: MemberPhase.Up, IsRefused: false })];
         var inService = full.Where(member => !IsDrained(member.Id)).Select(member => member.Id).ToArray();
         return inService.Length > 0 ? inService : [.. full.Where(member => IsKnown(member.Id)).Select(member => member.Id)];
     }
 
     // One that has not said anything yet has just come. It counts as soon as it does.
     private bool IsDrained(MemberId member) =>
-        member == node.Self ? node.Board.IsDrained || node.Board.IsStopping : notes.Of(member) is not { IsDrained: false };
+        member == node.Self ? node.Shared.IsDrained || node.Shared.IsStopping : notes.Of(member) is not { IsDrained: false };
 
     private bool IsKnown(MemberId member) => member == node.Self || notes.Of(member) is not null;
 }

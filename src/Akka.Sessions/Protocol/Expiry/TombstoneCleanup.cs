@@ -1,7 +1,7 @@
 namespace Akka.Sessions.Expiry;
 
 /// <summary>Remembers ended sessions and removed attributes until nothing late can bring them back, and then forgets them.</summary>
-internal sealed class Forgetting(GroupSurroundings group, HeldSessions held, MemberStreams streams) : GroupPart(group)
+internal sealed class TombstoneCleanup(GroupContext group, HeldSessions held, MemberStreams streams) : GroupPart(group)
 {
     // The blind ends of dozens of members must leave room for the ends of sessions that have existed.
     private const int TombstonesPerBlindEnd = 100;

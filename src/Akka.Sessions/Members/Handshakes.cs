@@ -4,7 +4,7 @@ namespace Akka.Sessions.Members;
 /// Managers greet each other first, and exchange nothing else unless protocol version and context match. A member whose connection was lost
 /// is greeted again, and counts as unreachable until it answers.
 /// </summary>
-internal sealed class Greetings(ManagerSurroundings node, IManagerPort port, Agreement agreement)
+internal sealed class Handshakes(ManagerContext node, IManagerPort port, SettingsComparison comparison)
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
 
@@ -93,7 +93,7 @@ internal sealed class Greetings(ManagerSurroundings node, IManagerPort port, Agr
         node.Log.HelloRefusedHere(hello.Member, reason);
         port.Send(hello.Member, new HelloRefused(node.ProtocolVersion, node.Self, reason) { ContextName = Settings.Context });
         Refuse(hello.Member, hello.ContextName);
-        if (IsForeign(hello)) node.Board.ForeignNodeMet(hello.Member);
+        if (IsForeign(hello)) node.Shared.ForeignNodeMet(hello.Member);
         return false;
     }
 
@@ -145,8 +145,8 @@ internal sealed class Greetings(ManagerSurroundings node, IManagerPort port, Agr
     private void Refuse(MemberId member, string contextName)
     {
         if (!_refused.Add(member)) return;
-        node.Board.Counters.Count(Figure.RefusedGreetings);
-        agreement.CompareContexts(member, contextName);
+        node.Shared.Counters.Count(NodeMetric.RefusedGreetings);
+        comparison.CompareContexts(member, contextName);
     }
 
     private bool Meet(MemberId member)

@@ -4,14 +4,14 @@ using static Akka.Sessions.Tests.Generators.SomeMembers;
 namespace Akka.Sessions.Tests.Sessions;
 
 /// <summary>What a node accepts when memory runs out, here or on another one.</summary>
-public sealed class MemoryRoomTests
+public sealed class MemoryBudgetTests
 {
     private readonly Heap _heap = new();
     private readonly ManagerInMemory _a = new("max-memory = 80%", NullLogger.Instance);
 
-    public MemoryRoomTests()
+    public MemoryBudgetTests()
     {
-        _a.Board.Sessions.Room.Heap = _heap;
+        _a.Shared.Sessions.Room.Heap = _heap;
         _a.See(new ViewMember(B), new ViewMember(C));
     }
 
@@ -111,7 +111,7 @@ public sealed class MemoryRoomTests
 
         _a.Tell(new MergeRequest(new(id, SessionState.Empty.Write(Changes(1), Now, writer: 2).State), default, null));
 
-        Assert.True(_a.Board.Sessions.TryGet(id, out var handle) && SessionHandle.IsLive(handle.State));
+        Assert.True(_a.Shared.Sessions.TryGet(id, out var handle) && SessionHandle.IsLive(handle.State));
     }
 
     [Fact]

@@ -4,18 +4,18 @@ using static Akka.Sessions.Tests.Generators.SomeMembers;
 namespace Akka.Sessions.Tests.Members;
 
 /// <summary>Settings that must be the same on every member: who says so, who is told, and what a member can make of it that lies.</summary>
-public sealed class AgreementTests
+public sealed class SettingsComparisonTests
 {
     private readonly Lines _log = new();
     private readonly ManagerInMemory _a;
 
-    public AgreementTests()
+    public SettingsComparisonTests()
     {
         _a = new ManagerInMemory("", _log);
         Join(B, C);
     }
 
-    private IReadOnlyList<SettingDifference> Differences => _a.Board.Standing.Differences;
+    private IReadOnlyList<SettingDifference> Differences => _a.Shared.MemberState.Differences;
 
     [Fact]
     public void A_member_that_differs_is_named_with_key_and_both_values()
@@ -31,7 +31,7 @@ public sealed class AgreementTests
             Differences);
         Assert.Equal(2, _log.Errors.Count);
         Assert.Contains($"akka.sessions.idle-timeout is 00:20:00 here and 00:05:00 on {B}", _log.Errors[0], StringComparison.Ordinal);
-        Assert.True(_a.Board.Standing.View.TryFind(B, out var member) && !member.IsRefused);
+        Assert.True(_a.Shared.MemberState.View.TryFind(B, out var member) && !member.IsRefused);
     }
 
     [Fact]
@@ -76,10 +76,10 @@ public sealed class AgreementTests
 
         Assert.Equal(
             [new("akka.sessions.context", "default", B, "other"), new("akka.sessions.context", "default", C, "third")], Differences);
-        Assert.Equal(2, _a.Board.Counters[Figure.RefusedGreetings]);
+        Assert.Equal(2, _a.Shared.Counters[NodeMetric.RefusedGreetings]);
         var read = MessageCodec.Read(MessageCodec.ManifestOf(refusal), MessageCodec.Write(refusal));
         Assert.Equal("default", Assert.IsType<HelloRefused>(read).ContextName);
-        Assert.True(_a.Board.Standing.View.TryFind(B, out var member) && member.IsRefused);
+        Assert.True(_a.Shared.MemberState.View.TryFind(B, out var member) && member.IsRefused);
 
         Join(C);
         Assert.Equal([C], Differences.Select(difference => difference.Member));
@@ -92,7 +92,7 @@ public sealed class AgreementTests
         _a.Tell(new HelloRefused(ProtocolVersion.Current + 1, C, "an early release does not say its context"), C);
 
         Assert.Empty(Differences);
-        Assert.Equal(2, _a.Board.Counters[Figure.RefusedGreetings]);
+        Assert.Equal(2, _a.Shared.Counters[NodeMetric.RefusedGreetings]);
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public sealed class AgreementTests
     public void What_a_member_shows_for_our_keys_to_open_is_passed_on_once_for_each_of_its_lives()
     {
         var shown = new List<(MemberId Member, byte First)>();
-        _a.Board.KeysShown = (member, bytes) => shown.Add((member, bytes.Span[0]));
+        _a.Shared.KeysShown = (member, bytes) => shown.Add((member, bytes.Span[0]));
         Meet(B, C);
 
         for (byte n = 1; n < 100; n++) Note(new(B, IsDrained: false) { Shown = [n] }, new(C, IsDrained: false) { Shown = [7] });
@@ -171,7 +171,7 @@ public sealed class AgreementTests
     [Fact]
     public void Nothing_is_passed_on_of_a_member_that_shows_nothing_or_too_much()
     {
-        _a.Board.KeysShown = (member, _) => Assert.Fail($"{member}");
+        _a.Shared.KeysShown = (member, _) => Assert.Fail($"{member}");
         Meet(B, C);
 
         Note(new(B, IsDrained: false), new(C, IsDrained: false) { Shown = new byte[ISharedKeys.MostBytes + 1] });

@@ -1,13 +1,13 @@
-namespace Akka.Sessions.Board;
+namespace Akka.Sessions.SharedState;
 
 /// <summary>
 /// What the manager shares with other threads of this node. Anyone may read it. Only the manager writes, unless it says otherwise.
 /// </summary>
-internal sealed class ManagerBoard(MemberId self)
+internal sealed class SharedNodeState(MemberId self)
 {
     private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Standing _standing = new(new View(self, []), IsUp: false, IsTransferred: false, IsLinked: false);
-    private IReadOnlyList<PeerFigures> _peers = [];
+    private MemberState _memberState = new(new View(self, []), IsUp: false, IsTransferred: false, IsLinked: false);
+    private IReadOnlyList<PeerLag> _peers = [];
     private IReadOnlyList<PreviousIncarnation> _former = [];
     private LastContact? _contact;
     private bool _isAnyNodeAway;
@@ -19,13 +19,13 @@ internal sealed class ManagerBoard(MemberId self)
     private string? _idSecret;
     private bool _isStopping;
 
-    public Standing Standing
+    public MemberState MemberState
     {
-        get => Volatile.Read(ref _standing);
+        get => Volatile.Read(ref _memberState);
         set
         {
-            Volatile.Write(ref _standing, value);
-            StandingChanged(value);
+            Volatile.Write(ref _memberState, value);
+            MemberStateChanged(value);
             if (value is { IsUp: true, IsTransferred: true }) _joined.TrySetResult();
         }
     }
@@ -37,10 +37,10 @@ internal sealed class ManagerBoard(MemberId self)
     public long Began { get; init; }
 
     /// <summary>Called with each new standing, on the thread that publishes it.</summary>
-    public Action<Standing> StandingChanged { get; init; } = static _ => { };
+    public Action<MemberState> MemberStateChanged { get; init; } = static _ => { };
 
     /// <summary>What this member and each other one lack of each other's batches.</summary>
-    public IReadOnlyList<PeerFigures> Peers
+    public IReadOnlyList<PeerLag> Peers
     {
         get => Volatile.Read(ref _peers);
         set => Volatile.Write(ref _peers, value);

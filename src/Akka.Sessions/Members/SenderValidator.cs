@@ -4,7 +4,7 @@ namespace Akka.Sessions.Members;
 /// Decides which messages to refuse. Members believe what others say of themselves. Unreadable messages, and those that claim to come from
 /// another member, are refused and counted. Only the port knows who sent a message: its content proves nothing.
 /// </summary>
-internal sealed class Trust(ManagerSurroundings node)
+internal sealed class SenderValidator(ManagerContext node)
 {
     // Only one refusal is logged between two ticks: a faulty member may send thousands.
     private bool _isLogged;
@@ -34,7 +34,7 @@ internal sealed class Trust(ManagerSurroundings node)
     /// <summary>Counts a refused message. Returns whether to log it.</summary>
     public bool Refuse()
     {
-        node.Board.Counters.Count(Figure.RefusedMessages);
+        node.Shared.Counters.Count(NodeMetric.RefusedMessages);
         return !_isLogged && (_isLogged = true);
     }
 

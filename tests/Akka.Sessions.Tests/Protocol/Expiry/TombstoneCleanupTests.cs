@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Tests.Expiry;
 
-public sealed class ForgettingTests : ILogger
+public sealed class TombstoneCleanupTests : ILogger
 {
     private readonly List<int> _logged = [];
 

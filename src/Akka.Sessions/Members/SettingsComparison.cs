@@ -4,7 +4,7 @@ namespace Akka.Sessions.Members;
 /// Finds settings and keys that differ between members though they must be the same. Each member publishes its own. A difference is logged
 /// and shown, and all members keep serving.
 /// </summary>
-internal sealed class Agreement(ManagerSurroundings node)
+internal sealed class SettingsComparison(ManagerContext node)
 {
     private readonly HashSet<MemberId> _compared = [];
 
@@ -51,7 +51,7 @@ internal sealed class Agreement(ManagerSurroundings node)
         SettingDifference[] found = [.. AgreedSettings.Compare(Ours, note.Member, [.. theirs])];
         foreach (var difference in found) node.Log.SettingDiffers(difference.Key, difference.Value, note.Member, difference.MemberValue);
         if (found.Length > 0) Add(found);
-        if (note.Shown.Length is > 0 and <= ISharedKeys.MostBytes) node.Board.KeysShown(note.Member, note.Shown);
+        if (note.Shown.Length is > 0 and <= ISharedKeys.MostBytes) node.Shared.KeysShown(note.Member, note.Shown);
     }
 
     private void Add(params SettingDifference[] found) => Differences = [.. Differences, .. found];

@@ -3,7 +3,7 @@ using Akka.Sessions.InProcess.Tests.Cluster;
 namespace Akka.Sessions.InProcess.Tests.Members;
 
 /// <summary>Nodes that are configured differently say so, and serve all the same.</summary>
-public sealed class AgreementTests
+public sealed class SettingsComparisonTests
 {
     private const string Key = "akka.sessions.idle-timeout";
 

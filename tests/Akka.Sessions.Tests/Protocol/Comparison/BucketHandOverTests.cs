@@ -5,7 +5,7 @@ using static Akka.Sessions.Tests.Generators.SomeMembers;
 namespace Akka.Sessions.Tests.Comparison;
 
 /// <summary>Member A has had all sessions alone. From now on each is to be on two of three members.</summary>
-public sealed class HandingOverTests
+public sealed class BucketHandOverTests
 {
     private const int Sessions = 200;
 
@@ -13,7 +13,7 @@ public sealed class HandingOverTests
     private readonly DigestMember _b = new(B);
     private readonly DigestMember _c = new(C);
 
-    public HandingOverTests()
+    public BucketHandOverTests()
     {
         _a.See();
         _a.Tick();
@@ -22,7 +22,7 @@ public sealed class HandingOverTests
         _a.Tell(new NotesChanged([.. new[] { B, C }.Select(member => new MemberNote(member, IsDrained: false) { Copies = 2 })]));
     }
 
-    private int Elsewhere => Enumerable.Range(0, Sessions).Count(i => !_a.Board.Standing.Placement.Holds(A, Pieces.Id(i)));
+    private int Elsewhere => Enumerable.Range(0, Sessions).Count(i => !_a.Shared.MemberState.Placement.Holds(A, Pieces.Id(i)));
 
     [Fact]
     public void It_keeps_what_others_are_to_hold_while_one_of_them_lacks_it()
@@ -36,7 +36,7 @@ public sealed class HandingOverTests
 
         ForgetGuests();
 
-        Assert.Equal(Sessions, _a.Board.Sessions.LiveCount);
+        Assert.Equal(Sessions, _a.Shared.Sessions.LiveCount);
     }
 
     [Fact]
@@ -50,8 +50,8 @@ public sealed class HandingOverTests
 
         ForgetGuests();
 
-        Assert.Equal(Sessions - Elsewhere, _a.Board.Sessions.LiveCount);
-        Assert.All(Enumerable.Range(0, Sessions).Select(Pieces.Id).Where(id => !_a.Board.Sessions.TryGet(id, out _)), id =>
+        Assert.Equal(Sessions - Elsewhere, _a.Shared.Sessions.LiveCount);
+        Assert.All(Enumerable.Range(0, Sessions).Select(Pieces.Id).Where(id => !_a.Shared.Sessions.TryGet(id, out _)), id =>
             Assert.True(_b.Ids.Contains(id) && _c.Ids.Contains(id)));
     }
 
@@ -59,7 +59,7 @@ public sealed class HandingOverTests
     public async Task A_node_that_is_to_stop_waits_until_the_others_have_what_was_its_own()
     {
         var done = new TaskCompletionSource();
-        _a.Board.IsStopping = true;
+        _a.Shared.IsStopping = true;
         foreach (var member in new[] { B, C }) _a.Tell(new Cursors(member, 0, [new(new(A.Incarnation), 99)]), member);
         _a.Tell(new HandOverRequest(done));
         _a.Tick();
@@ -79,7 +79,7 @@ public sealed class HandingOverTests
     public async Task It_does_not_wait_for_a_member_that_cannot_be_reached()
     {
         var done = new TaskCompletionSource();
-        _a.Board.IsStopping = true;
+        _a.Shared.IsStopping = true;
         _a.See(new ViewMember(B), Unreachable(C));
         _a.Tell(new Cursors(B, 0, [new(new(A.Incarnation), 99)]), B);
         _a.Tell(new HandOverRequest(done));

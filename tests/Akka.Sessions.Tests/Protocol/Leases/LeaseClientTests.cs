@@ -4,18 +4,18 @@ using static Akka.Sessions.Tests.Generators.SomeMembers;
 namespace Akka.Sessions.Tests.Leases;
 
 /// <summary>A wants sessions whose home is B, or D when there is one.</summary>
-public sealed class LeaseTenantTests
+public sealed class LeaseClientTests
 {
     private static readonly SessionId Session = Pieces.Id(1);
     private static readonly StreamCursor Own = new(new(A.Incarnation), 7);
 
     private readonly LeaseLimits _limits = new() { Leases = 2, Page = 1 };
-    private readonly LeaseTenant _tenant;
+    private readonly LeaseClient _tenant;
     private readonly Dictionary<string, Waiter> _waiters = [];
     private Step _step = new([], [], []);
     private TimeSpan _now = TimeSpan.FromMinutes(1);
 
-    public LeaseTenantTests()
+    public LeaseClientTests()
     {
         _tenant = new(A, _limits, (_, view) => view.Contains(D) ? D : B, Tell);
         _tenant.OnView(View(B, C), _now);
@@ -114,7 +114,7 @@ public sealed class LeaseTenantTests
     [Fact]
     public void Before_it_serves_and_beyond_its_bound_it_is_refused_at_once()
     {
-        var joining = new LeaseTenant(A, _limits, (_, _) => B, Tell);
+        var joining = new LeaseClient(A, _limits, (_, _) => B, Tell);
         Assert.Equal([("x", LeaseRefusal.NotReady)], After(() => joining.Ask(Session, WaiterOf("x"), _now)).Refused);
         Ask("x");
         Ask("y");
@@ -173,7 +173,7 @@ public sealed class LeaseTenantTests
     private sealed record Step(
         List<(MemberId To, ISessionMessage Message)> Messages, List<string> Granted, List<(string Waiter, LeaseRefusal Reason)> Refused);
 
-    private sealed class Waiter(string name, LeaseTenantTests tests) : ILeaseWaiter
+    private sealed class Waiter(string name, LeaseClientTests tests) : ILeaseWaiter
     {
         public void OnGranted(IReadOnlyList<StreamCursor> written) => tests._step.Granted.Add(name);
 

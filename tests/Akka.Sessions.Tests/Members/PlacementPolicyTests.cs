@@ -4,16 +4,16 @@ using static Akka.Sessions.Tests.Generators.SomeMembers;
 namespace Akka.Sessions.Tests.Members;
 
 /// <summary>Which members hold the sessions, as member A sees it.</summary>
-public sealed class PlacingTests
+public sealed class PlacementPolicyTests
 {
     private readonly ManagerInMemory _a = new("copies = 2", NullLogger.Instance);
 
-    private IEnumerable<MemberId> Holders => Enumerable.Range(0, Buckets.Count).SelectMany(_a.Board.Standing.Placement.HoldersOf).Distinct().Order();
+    private IEnumerable<MemberId> Holders => Enumerable.Range(0, Buckets.Count).SelectMany(_a.Shared.MemberState.Placement.HoldersOf).Distinct().Order();
 
     [Fact]
     public void Members_hold_sessions_when_they_have_said_so_and_while_they_are_in_service()
     {
-        _a.See(new ViewMember(B), new ViewMember(C), Is(D, MemberStanding.Joining));
+        _a.See(new ViewMember(B), new ViewMember(C), Is(D, MemberPhase.Joining));
         Assert.Equal([A], Holders);
 
         Say(Note(B), Note(C), Note(D));
@@ -22,7 +22,7 @@ public sealed class PlacingTests
         Say(Note(B) with { IsDrained = true }, Note(C));
         Assert.Equal([A, C], Holders);
 
-        _a.Board.IsDrained = true;
+        _a.Shared.IsDrained = true;
         _a.Tick();
         Assert.Equal([C], Holders);
     }
@@ -32,13 +32,13 @@ public sealed class PlacingTests
     {
         _a.See(new ViewMember(B), new ViewMember(C), new ViewMember(D));
         Say(Note(B), Note(C), Note(D));
-        var before = _a.Board.Standing.Placement;
+        var before = _a.Shared.MemberState.Placement;
 
         _a.See(new ViewMember(B), new ViewMember(C), Unreachable(D));
 
         Assert.All(Enumerable.Range(0, Buckets.Count), bucket =>
         {
-            var (then, now) = (before.HoldersOf(bucket), _a.Board.Standing.Placement.HoldersOf(bucket));
+            var (then, now) = (before.HoldersOf(bucket), _a.Shared.MemberState.Placement.HoldersOf(bucket));
             Assert.Equal(then.Contains(D) ? 3 : 2, now.Count);
             Assert.Empty(then.Except(now));
         });
@@ -48,7 +48,7 @@ public sealed class PlacingTests
     public void If_all_are_drained_they_hold_the_sessions_anyway()
     {
         _a.See(new ViewMember(B));
-        _a.Board.IsDrained = true;
+        _a.Shared.IsDrained = true;
         Say(Note(B) with { IsDrained = true });
 
         Assert.Equal([A, B], Holders);
@@ -59,13 +59,13 @@ public sealed class PlacingTests
     {
         _a.See(new ViewMember(B), new ViewMember(C), new ViewMember(D));
         Say(Note(B), Note(C) with { Copies = 3 }, Note(D));
-        Assert.Equal(3, _a.Board.Standing.Placement.HoldersOf(0).Count);
+        Assert.Equal(3, _a.Shared.MemberState.Placement.HoldersOf(0).Count);
 
         Say(Note(B), MemberNote.Read(Note(C).Write().Replace("\"Copies\":2,", "", StringComparison.Ordinal))!, Note(D));
-        Assert.True(_a.Board.Standing.Placement.IsEverywhere);
+        Assert.True(_a.Shared.MemberState.Placement.IsEverywhere);
 
         Say(Note(B), Note(C), Note(D));
-        Assert.Equal(2, _a.Board.Standing.Placement.HoldersOf(0).Count);
+        Assert.Equal(2, _a.Shared.MemberState.Placement.HoldersOf(0).Count);
     }
 
     private static MemberNote Note(MemberId member) => new(member, IsDrained: false) { Copies = 2 };

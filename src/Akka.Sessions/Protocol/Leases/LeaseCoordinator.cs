@@ -1,14 +1,14 @@
 namespace Akka.Sessions.Leases;
 
 /// <summary>Exclusive use of sessions: the leases that this member grants, and those that it has or waits for itself.</summary>
-internal sealed class LeaseDesk : GroupPart
+internal sealed class LeaseCoordinator : GroupPart
 {
     private readonly MemberStreams _streams;
     private readonly Completeness _completeness;
     private readonly LeaseHome _home;
-    private readonly LeaseTenant _tenant;
+    private readonly LeaseClient _tenant;
 
-    public LeaseDesk(GroupSurroundings group, MemberStreams streams, Completeness completeness)
+    public LeaseCoordinator(GroupContext group, MemberStreams streams, Completeness completeness)
         : base(group)
     {
         (_streams, _completeness) = (streams, completeness);

@@ -1,7 +1,7 @@
-namespace Akka.Sessions.Board;
+namespace Akka.Sessions.SharedState;
 
 /// <summary>The state of this member, published by the manager for all threads.</summary>
-internal sealed record Standing(View View, bool IsUp, bool IsTransferred, bool IsLinked)
+internal sealed record MemberState(View View, bool IsUp, bool IsTransferred, bool IsLinked)
 {
     /// <summary>This member has been Up for longer than any other, so it does what only one may do.</summary>
     public bool IsOldest { get; init; }

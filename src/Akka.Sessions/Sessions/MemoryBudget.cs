@@ -35,7 +35,7 @@ internal readonly record struct HeapUse(long Used, long Needed, long Limit);
 /// Decides whether there is memory for more. Every member holds every session, so the one with the least memory decides for all. When that
 /// is nearly full, no member accepts new sessions, and later no changes that make a session grow. What others wrote is always accepted.
 /// </summary>
-internal sealed class MemoryRoom
+internal sealed class MemoryBudget
 {
     // A twentieth of the limit. So much must become free before there is room again, and so much garbage is worth collecting.
     private const int StepParts = 20;
@@ -44,7 +44,7 @@ internal sealed class MemoryRoom
     private static readonly TimeSpan CollectionTimeout = TimeSpan.FromSeconds(5);
 
     // Ended sessions are garbage, and while most requests are refused, nothing else may cause a collection.
-    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(30);
 
     private volatile Room _here;
     private volatile Room _elsewhere;
@@ -95,7 +95,7 @@ internal sealed class MemoryRoom
         _here = RoomBeside(Use.Needed, percent);
         var waited = now - _askedAt;
         if (waited < CollectionTimeout && Use.Needed == _asked.Needed) return;
-        if (waited < LookAgain && Use.Used - Use.Needed < Use.Limit / StepParts) return;
+        if (waited < RecheckInterval && Use.Used - Use.Needed < Use.Limit / StepParts) return;
         (_asked, _askedAt) = (Use, now);
         heap.Collect();
     }

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Akka.Sessions.Board;
+namespace Akka.Sessions.SharedState;
 
 /// <summary>The leases that users have got in one life of this node, and have not given back. Any thread may read and write.</summary>
 internal sealed class HeldLeases

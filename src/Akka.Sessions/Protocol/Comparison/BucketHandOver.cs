@@ -4,7 +4,7 @@ namespace Akka.Sessions.Comparison;
 /// Buckets that this member has, and that others should hold now. It compares them with each of those members, which gives it what it lacks.
 /// When all have everything, this member lets the bucket go.
 /// </summary>
-internal sealed class HandingOver(GroupSurroundings group, Comparisons comparisons, HeldSessions held) : GroupPart(group)
+internal sealed class BucketHandOver(GroupContext group, Comparisons comparisons, HeldSessions held) : GroupPart(group)
 {
     // Until then all members see the same placement. Two that don't could each rely on the other.
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(5);
@@ -27,7 +27,7 @@ internal sealed class HandingOver(GroupSurroundings group, Comparisons compariso
     {
         var buckets = Sessions.Buckets;
         // Sessions of an earlier life are still coming, and would be missing in what others have taken.
-        if (!buckets.IsAnyLeaving || Board.Former.Count > 0) return;
+        if (!buckets.IsAnyLeaving || Shared.Former.Count > 0) return;
         foreach (var member in View.ReachableOthers.Where(member => Holders.IsMet(member.Id)))
         {
             var open = BucketSet.Of(buckets.Leaving.Where(bucket => Placement.Holds(member.Id, bucket) && !HasTaken(member.Id, bucket)));

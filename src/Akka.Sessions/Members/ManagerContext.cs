@@ -6,16 +6,16 @@ namespace Akka.Sessions.Members;
 /// <param name="Self">This member.</param>
 /// <param name="ProtocolVersion">The version that it speaks.</param>
 /// <param name="Settings">As configured.</param>
-/// <param name="Board">What the manager shares with the threads of this node.</param>
+/// <param name="Shared">What the manager shares with the threads of this node.</param>
 /// <param name="Clock">The time.</param>
 /// <param name="Log">Where to log.</param>
 /// <param name="NextRandom">Returns a random number, never the same as in an earlier life of this node.</param>
 /// <param name="SeedNodes">Named in the warning that none of them answers.</param>
-internal sealed record ManagerSurroundings(
+internal sealed record ManagerContext(
     MemberId Self,
     int ProtocolVersion,
     SessionSettings Settings,
-    ManagerBoard Board,
+    SharedNodeState Shared,
     TimeProvider Clock,
     ILogger Log,
     Func<long> NextRandom,
@@ -26,7 +26,7 @@ internal sealed record ManagerSurroundings(
     /// <summary>A probe encrypted with the shared keys, so that others can compare theirs; empty if there are no such keys.</summary>
     public byte[] Shown { get; init; } = [];
 
-    /// <summary>This member's proposal for <see cref="ManagerBoard.IdSecret"/>. An older proposal sorts before a newer one.</summary>
+    /// <summary>This member's proposal for <see cref="SharedNodeState.IdSecret"/>. An older proposal sorts before a newer one.</summary>
     public string? IdSecret { get; init; }
 
     /// <summary>The current time, for waiting: it never goes back.</summary>

@@ -1,4 +1,4 @@
-namespace Akka.Sessions.Board;
+namespace Akka.Sessions.SharedState;
 
 /// <summary>What this member and another one lack of each other's batches.</summary>
 /// <param name="Member">The other member.</param>
@@ -6,7 +6,7 @@ namespace Akka.Sessions.Board;
 /// <param name="Here">What we lack of its batches.</param>
 /// <param name="IsDrained">It is out of service.</param>
 /// <param name="IsLagging">One of the two has waited too long for a batch, though they can reach each other.</param>
-internal readonly record struct PeerFigures(MemberId Member, Lag There, Lag Here, bool IsDrained, bool IsLagging)
+internal readonly record struct PeerLag(MemberId Member, Lag There, Lag Here, bool IsDrained, bool IsLagging)
 {
     /// <summary>Its name for sticky load balancers; <see langword="null"/> if it has none, or should get no requests now.</summary>
     public string? Route { get; init; }
