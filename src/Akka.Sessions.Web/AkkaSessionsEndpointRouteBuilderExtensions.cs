@@ -1,4 +1,4 @@
-using Akka.Sessions.Web.Page;
+using Akka.Sessions.Web.Dashboard;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -37,11 +37,11 @@ public static class AkkaSessionsEndpointRouteBuilderExtensions
         configure?.Invoke(options);
         var clock = services.GetRequiredService<TimeProvider>();
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Akka.Sessions.Web.Page");
-        var figures = new PageFigures(manager, clock);
+        var figures = new DashboardMetrics(manager, clock);
         var viewers = new LiveViewers(figures, clock, services.GetRequiredService<IHostApplicationLifetime>());
-        var access = new PageAccess(options, services.GetRequiredService<IHostEnvironment>(), log);
+        var access = new DashboardAccess(options, services.GetRequiredService<IHostEnvironment>(), log);
         var group = endpoints.MapGroup(pattern);
-        new PageRoutes(manager, figures, viewers, access, clock, log).MapOn(group);
+        new DashboardRoutes(manager, figures, viewers, access, clock, log).MapOn(group);
         return group.WithoutSession();
     }
 }

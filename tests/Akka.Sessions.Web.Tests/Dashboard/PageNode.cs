@@ -11,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
-namespace Akka.Sessions.Web.Tests.Page;
+namespace Akka.Sessions.Web.Tests.Dashboard;
 
 /// <summary>A node whose application maps the page, and a person who asks for it.</summary>
 internal sealed class PageNode : IAsyncDisposable

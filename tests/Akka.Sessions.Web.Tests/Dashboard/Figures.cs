@@ -1,4 +1,4 @@
-namespace Akka.Sessions.Web.Tests.Page;
+namespace Akka.Sessions.Web.Tests.Dashboard;
 
 /// <summary>Statistics of a node that has counted nothing, for a test to say what it has.</summary>
 internal static class Figures

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Akka.Sessions.Web.Page.Views;
+namespace Akka.Sessions.Web.Dashboard.Views;
 
 /// <summary>Numbers that a person can read.</summary>
 internal static class Amount

@@ -1,4 +1,4 @@
-namespace Akka.Sessions.Web.Page;
+namespace Akka.Sessions.Web.Dashboard;
 
 /// <summary>All that the first page shows, at one moment. Machines get it as JSON.</summary>
 /// <param name="Member">This node.</param>
@@ -11,38 +11,38 @@ namespace Akka.Sessions.Web.Page;
 /// <param name="Statistics">What was counted since the start.</param>
 /// <param name="Differing">Settings that must be the same on every member, and are not.</param>
 /// <param name="IsCacheFailing">The cache beside the cluster lacks changes, and accepts none.</param>
-internal sealed record PageOverview(
+internal sealed record DashboardOverview(
     string? Member,
     string State,
     bool IsReady,
     bool IsDraining,
     int Sessions,
-    IReadOnlyList<PageMember> Members,
-    PageRates Rates,
+    IReadOnlyList<DashboardNode> Members,
+    MetricsRates Rates,
     SessionStatistics Statistics,
-    IReadOnlyList<PageSetting> Differing,
+    IReadOnlyList<DashboardSetting> Differing,
     bool IsCacheFailing)
 {
     /// <summary>Live sessions of all members.</summary>
     public int SessionsInCluster { get; init; }
 
-    public static PageOverview Of(SessionManagerStatus status, SessionStatistics statistics, PageRates rates)
+    public static DashboardOverview Of(SessionManagerStatus status, SessionStatistics statistics, MetricsRates rates)
     {
         var peers = statistics.Peers.ToDictionary(peer => peer.Member);
         return new(
             status.Self?.ToString(), StateOf(status), status.IsReady, status.IsDraining, status.SessionCount,
             [.. status.Members.Select(member => Describe(member, status, peers.GetValueOrDefault(member)))], rates, statistics,
-            PageSetting.Of(status.Differences), status.IsCacheFailing);
+            DashboardSetting.Of(status.Differences), status.IsCacheFailing);
     }
 
-    private static PageMember Describe(MemberId member, SessionManagerStatus status, PeerStatistics? peer)
+    private static DashboardNode Describe(MemberId member, SessionManagerStatus status, PeerStatistics? peer)
     {
         var isSelf = member == status.Self;
         var state = isSelf ? StateOf(status)
             : status.Unreachable.Contains(member) ? "unreachable"
             : peer is { IsDraining: true } ? "draining" : "reachable";
         return new(
-            member.Address, PageMember.LifeOf(member), isSelf, state,
+            member.Address, DashboardNode.LifeOf(member), isSelf, state,
             peer?.Behind ?? 0, peer?.Ahead ?? 0, peer?.BytesIn ?? 0, peer?.BytesOut ?? 0);
     }
 
@@ -66,7 +66,7 @@ internal sealed record PageOverview(
 /// <param name="Ahead">Batches of it that this node lacks.</param>
 /// <param name="BytesIn">Payload received from it.</param>
 /// <param name="BytesOut">Payload sent to it.</param>
-internal sealed record PageMember(
+internal sealed record DashboardNode(
     string Address, string Incarnation, bool IsSelf, string State, long Behind, long Ahead, long BytesIn, long BytesOut)
 {
     /// <summary>Returns the text for the member in the page's URLs.</summary>
@@ -74,13 +74,13 @@ internal sealed record PageMember(
 }
 
 /// <summary>A setting that some members have differently.</summary>
-internal sealed record PageSetting(string Key, string Value, IReadOnlyList<PageSettingThere> Others)
+internal sealed record DashboardSetting(string Key, string Value, IReadOnlyList<DashboardSettingValue> Others)
 {
-    public static IReadOnlyList<PageSetting> Of(IEnumerable<SettingDifference> differences) =>
+    public static IReadOnlyList<DashboardSetting> Of(IEnumerable<SettingDifference> differences) =>
     [
-        .. differences.GroupBy(difference => difference.Key, StringComparer.Ordinal).Select(same => new PageSetting(
-            same.Key, same.First().Value, [.. same.Select(there => new PageSettingThere(there.Member.ToString(), there.MemberValue))])),
+        .. differences.GroupBy(difference => difference.Key, StringComparer.Ordinal).Select(same => new DashboardSetting(
+            same.Key, same.First().Value, [.. same.Select(there => new DashboardSettingValue(there.Member.ToString(), there.MemberValue))])),
     ];
 }
 
-internal sealed record PageSettingThere(string Member, string Value);
+internal sealed record DashboardSettingValue(string Member, string Value);

@@ -1,14 +1,14 @@
-using Akka.Sessions.Web.Page.Views;
+using Akka.Sessions.Web.Dashboard.Views;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 
-namespace Akka.Sessions.Web.Page;
+namespace Akka.Sessions.Web.Dashboard;
 
 /// <summary>The routes of the page, to look at sessions and to act on them.</summary>
-internal sealed class PageRoutes(
-    ISessionManager manager, PageFigures figures, LiveViewers viewers, PageAccess access, TimeProvider clock, ILogger log)
+internal sealed class DashboardRoutes(
+    ISessionManager manager, DashboardMetrics figures, LiveViewers viewers, DashboardAccess access, TimeProvider clock, ILogger log)
 {
     private static readonly object RootKey = new();
     private const int PageSize = 50;
@@ -28,8 +28,8 @@ internal sealed class PageRoutes(
         Post("/resume", ResumeAsync);
         Post("/members/{life}/drain", http => OrderAsync(http, drain: true));
         Post("/members/{life}/resume", http => OrderAsync(http, drain: false));
-        Get("/page.js", http => PageAsset.SendAsync(http, "page.js", "text/javascript"));
-        Get("/page.css", http => PageAsset.SendAsync(http, "page.css", "text/css"));
+        Get("/page.js", http => DashboardAsset.SendAsync(http, "page.js", "text/javascript"));
+        Get("/page.css", http => DashboardAsset.SendAsync(http, "page.css", "text/css"));
 
         void Get(string below, RequestDelegate answer) => group.MapGet(below, Admitted(below, answer));
         void Post(string below, RequestDelegate answer) => group.MapPost(below, Admitted(below, answer));
@@ -48,12 +48,12 @@ internal sealed class PageRoutes(
             }
             catch (SessionsStoppedException stopped)
             {
-                await PageAnswer.RefuseAsync(http, StatusCodes.Status503ServiceUnavailable, LayoutFor(http), stopped.Message);
+                await DashboardResponse.RefuseAsync(http, StatusCodes.Status503ServiceUnavailable, LayoutFor(http), stopped.Message);
             }
         };
     }
 
-    private PageLayout LayoutFor(HttpContext http) => new(RootOf(http), manager.Status.Self?.Address ?? "not in a cluster");
+    private DashboardLayout LayoutFor(HttpContext http) => new(RootOf(http), manager.Status.Self?.Address ?? "not in a cluster");
 
     private static string RootOf(HttpContext http) => (string)http.Items[RootKey]!;
 
@@ -67,8 +67,8 @@ internal sealed class PageRoutes(
 
     private async Task OverviewAsync(HttpContext http)
     {
-        var look = await figures.LookAsync(http.RequestAborted);
-        await PageAnswer.SendAsync(http, look.Overview, () => LayoutFor(http).Overview(look));
+        var look = await figures.SnapshotAsync(http.RequestAborted);
+        await DashboardResponse.SendAsync(http, look.Overview, () => LayoutFor(http).Overview(look));
     }
 
     private async Task ListAsync(HttpContext http)
@@ -82,7 +82,7 @@ internal sealed class PageRoutes(
 
         var principal = Given(query["principal"]);
         var found = await manager.ListAsync(Given(query["after"]), PageSize, principal, cancellationToken: http.RequestAborted);
-        await PageAnswer.SendAsync(http, found, () => SessionViews.List(LayoutFor(http), found, principal, clock.GetUtcNow()));
+        await DashboardResponse.SendAsync(http, found, () => SessionViews.List(LayoutFor(http), found, principal, clock.GetUtcNow()));
     }
 
     // The beginning of a hash is enough, since that is all that many applications show.
@@ -111,27 +111,27 @@ internal sealed class PageRoutes(
         }
 
         var page = following with { Sessions = found, Next = found.Length == PageSize ? following.Next : null };
-        await PageAnswer.SendAsync(http, page, () => SessionViews.List(LayoutFor(http), page, principal: null, clock.GetUtcNow()));
+        await DashboardResponse.SendAsync(http, page, () => SessionViews.List(LayoutFor(http), page, principal: null, clock.GetUtcNow()));
     }
 
     private static void Show(HttpContext http, string hash)
     {
-        var ending = PageAnswer.WantsJson(http.Request) ? ".json" : "";
+        var ending = DashboardResponse.WantsJson(http.Request) ? ".json" : "";
         http.Response.Redirect($"{RootOf(http)}/list/{Uri.EscapeDataString(hash)}{ending}");
     }
 
     private async Task OneAsync(HttpContext http)
     {
-        var hash = PageAnswer.Segment(http.Request, "hash");
+        var hash = DashboardResponse.Segment(http.Request, "hash");
         if (hash.Length <= LongestHash && await manager.InspectAsync(hash, http.RequestAborted) is { } contents)
-            await PageAnswer.SendAsync(http, contents, () => SessionViews.One(LayoutFor(http), contents, clock.GetUtcNow()));
+            await DashboardResponse.SendAsync(http, contents, () => SessionViews.One(LayoutFor(http), contents, clock.GetUtcNow()));
         else
             await NotHereAsync(http);
     }
 
     private async Task EndAsync(HttpContext http)
     {
-        var hash = PageAnswer.Segment(http.Request, "hash");
+        var hash = DashboardResponse.Segment(http.Request, "hash");
         if (hash.Length > LongestHash || !await manager.EndAsync(hash, cancellationToken: http.RequestAborted))
         {
             await NotHereAsync(http);
@@ -139,10 +139,10 @@ internal sealed class PageRoutes(
         }
 
         log.PageEndedSession(hash, Who(http));
-        await PageAnswer.DoneAsync(http, new { ended = true }, $"{RootOf(http)}/list");
+        await DashboardResponse.DoneAsync(http, new { ended = true }, $"{RootOf(http)}/list");
     }
 
-    private Task NotHereAsync(HttpContext http) => PageAnswer.RefuseAsync(
+    private Task NotHereAsync(HttpContext http) => DashboardResponse.RefuseAsync(
         http, StatusCodes.Status404NotFound, LayoutFor(http), "No live session has that hash: it ended, or was never here.");
 
     // The node is drained at once. Whoever asked does not have to wait for a member that is slow to acknowledge.
@@ -160,26 +160,26 @@ internal sealed class PageRoutes(
             isHandedOver = false;
         }
 
-        await PageAnswer.DoneAsync(http, new { draining = true, handedOver = isHandedOver }, $"{RootOf(http)}/");
+        await DashboardResponse.DoneAsync(http, new { draining = true, handedOver = isHandedOver }, $"{RootOf(http)}/");
     }
 
     private Task ResumeAsync(HttpContext http)
     {
         if (!manager.Resume())
         {
-            return PageAnswer.RefuseAsync(
+            return DashboardResponse.RefuseAsync(
                 http, StatusCodes.Status409Conflict, LayoutFor(http), "The host is stopping this node, which cannot be undone.");
         }
 
         log.PageResumed(manager.Status.Self, Who(http));
-        return PageAnswer.DoneAsync(http, new { draining = false }, $"{RootOf(http)}/");
+        return DashboardResponse.DoneAsync(http, new { draining = false }, $"{RootOf(http)}/");
     }
 
     // Another member is told, but not waited for: the page shows when it has obeyed.
     private async Task OrderAsync(HttpContext http, bool drain)
     {
-        var (life, status) = (PageAnswer.Segment(http.Request, "life"), manager.Status);
-        var member = status.Members.FirstOrDefault(member => PageMember.LifeOf(member) == life);
+        var (life, status) = (DashboardResponse.Segment(http.Request, "life"), manager.Status);
+        var member = status.Members.FirstOrDefault(member => DashboardNode.LifeOf(member) == life);
         if (member == status.Self)
         {
             await (drain ? DrainAsync(http) : ResumeAsync(http));
@@ -189,14 +189,14 @@ internal sealed class PageRoutes(
         var order = drain ? manager.DrainAsync(member, http.RequestAborted) : manager.ResumeAsync(member, http.RequestAborted);
         if (!await order)
         {
-            await PageAnswer.RefuseAsync(
+            await DashboardResponse.RefuseAsync(
                 http, StatusCodes.Status404NotFound, LayoutFor(http), "This node cannot reach that node.");
             return;
         }
 
         if (drain) log.PageDrained(member, Who(http));
         else log.PageResumed(member, Who(http));
-        await PageAnswer.DoneAsync(http, new { told = true }, $"{RootOf(http)}/");
+        await DashboardResponse.DoneAsync(http, new { told = true }, $"{RootOf(http)}/");
     }
 
     private static string Who(HttpContext http) => http.User.Identity?.Name ?? "somebody";

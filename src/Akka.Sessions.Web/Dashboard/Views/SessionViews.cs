@@ -1,11 +1,11 @@
-namespace Akka.Sessions.Web.Page.Views;
+namespace Akka.Sessions.Web.Dashboard.Views;
 
 /// <summary>
 /// Shows sessions by their hashes: several in a list, or one with the names and sizes of its attributes. It never shows ids or values.
 /// </summary>
 internal static class SessionViews
 {
-    public static Html List(PageLayout layout, SessionPage found, string? principal, DateTimeOffset now) =>
+    public static Html List(DashboardLayout layout, SessionPage found, string? principal, DateTimeOffset now) =>
         layout.Page("List of sessions", Html.Of($"""
             {layout.Search(principal)}
             <section class="wide"><table>
@@ -18,7 +18,7 @@ internal static class SessionViews
             {(found.Next is { } next ? More(layout, next, principal) : Html.None)}
             """));
 
-    public static Html One(PageLayout layout, SessionContents contents, DateTimeOffset now)
+    public static Html One(DashboardLayout layout, SessionContents contents, DateTimeOffset now)
     {
         var session = contents.Session;
         return layout.Page("A session", Html.Of($"""
@@ -44,7 +44,7 @@ internal static class SessionViews
     private static Html Row(AttributeSize attribute) =>
         Html.Of($"<tr><td>{attribute.Name}</td><td class=\"n\">{Amount.Bytes(attribute.Bytes)}</td></tr>");
 
-    private static Html Row(PageLayout layout, SessionDescription session, DateTimeOffset now) => Html.Of($"""
+    private static Html Row(DashboardLayout layout, SessionDescription session, DateTimeOffset now) => Html.Of($"""
         <tr><td><a href="{layout.Root}/list/{session.Hash}"><code>{session.Hash}</code></a></td><td>{OthersOf(layout, session)}</td>
         <td class="n">{session.AttributeCount}</td><td class="n">{Amount.Bytes(session.Bytes)}</td>
         <td class="n">{Created(session, now)}</td><td class="n">{Amount.Ago(now - session.LastAccessed)}</td>
@@ -52,15 +52,15 @@ internal static class SessionViews
         """);
 
     // Whoever looks at one session of a person often looks for the others next.
-    private static Html OthersOf(PageLayout layout, SessionDescription session) => Html.When(session.Principal is not null, $"""
+    private static Html OthersOf(DashboardLayout layout, SessionDescription session) => Html.When(session.Principal is not null, $"""
         <a href="{layout.Root}/list?principal={Uri.EscapeDataString(session.Principal ?? "")}">{session.Principal}</a>
         """);
 
-    private static Html EndForm(PageLayout layout, string hash) => Html.Of($"""
+    private static Html EndForm(DashboardLayout layout, string hash) => Html.Of($"""
         <form method="post" action="{layout.Root}/list/{hash}/end"><button class="end">End</button></form>
         """);
 
-    private static Html More(PageLayout layout, string after, string? principal)
+    private static Html More(DashboardLayout layout, string after, string? principal)
     {
         var ofPrincipal = principal is null ? "" : $"&principal={Uri.EscapeDataString(principal)}";
         return Html.Of($"""<p><a href="{layout.Root}/list?after={after}{ofPrincipal}">Further sessions</a></p>""");

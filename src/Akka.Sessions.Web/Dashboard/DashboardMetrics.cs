@@ -1,17 +1,17 @@
-namespace Akka.Sessions.Web.Page;
+namespace Akka.Sessions.Web.Dashboard;
 
 /// <summary>The figures of the node, now and in the last minutes, for the page.</summary>
-internal sealed class PageFigures(ISessionManager manager, TimeProvider clock)
+internal sealed class DashboardMetrics(ISessionManager manager, TimeProvider clock)
 {
-    private readonly PageHistory _history = new(clock);
+    private readonly MetricsHistory _history = new(clock);
 
-    public async Task<PageLook> LookAsync(CancellationToken cancellationToken)
+    public async Task<DashboardSnapshot> SnapshotAsync(CancellationToken cancellationToken)
     {
         var inCluster = await manager.CountAsync(cancellationToken);
         var statistics = manager.Statistics;
         // The chart shows the sessions of the cluster, too.
         var samples = _history.Note(statistics with { Active = inCluster });
-        var overview = PageOverview.Of(manager.Status, statistics, _history.RatesOf(samples)) with { SessionsInCluster = inCluster };
+        var overview = DashboardOverview.Of(manager.Status, statistics, _history.RatesOf(samples)) with { SessionsInCluster = inCluster };
         return new(overview, samples, _history);
     }
 }
@@ -20,4 +20,4 @@ internal sealed class PageFigures(ISessionManager manager, TimeProvider clock)
 /// <param name="Overview">Its state now.</param>
 /// <param name="Samples">Its figures in the last minutes, the oldest first.</param>
 /// <param name="History">Knows how old these are.</param>
-internal sealed record PageLook(PageOverview Overview, IReadOnlyList<PageSample> Samples, PageHistory History);
+internal sealed record DashboardSnapshot(DashboardOverview Overview, IReadOnlyList<MetricsSample> Samples, MetricsHistory History);

@@ -1,13 +1,13 @@
 using System.Text.Json;
-using Akka.Sessions.Web.Page.Views;
+using Akka.Sessions.Web.Dashboard.Views;
 using Microsoft.AspNetCore.Http;
 
-namespace Akka.Sessions.Web.Page;
+namespace Akka.Sessions.Web.Dashboard;
 
 /// <summary>
 /// Sends a page to a person, and JSON to a machine. The request asks for JSON by <c>.json</c> at the end of its path, or by <c>Accept</c>.
 /// </summary>
-internal static class PageAnswer
+internal static class DashboardResponse
 {
     private const string JsonEnding = ".json";
     private static readonly JsonSerializerOptions Web = new(JsonSerializerDefaults.Web);
@@ -45,7 +45,7 @@ internal static class PageAnswer
         return Task.CompletedTask;
     }
 
-    public static Task RefuseAsync(HttpContext http, int status, PageLayout layout, string text)
+    public static Task RefuseAsync(HttpContext http, int status, DashboardLayout layout, string text)
     {
         http.Response.StatusCode = status;
         return SendAsync(http, new { error = text }, () => layout.Notice("Sessions", text));

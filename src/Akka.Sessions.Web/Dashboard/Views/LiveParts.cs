@@ -1,11 +1,11 @@
 using static System.FormattableString;
 
-namespace Akka.Sessions.Web.Page.Views;
+namespace Akka.Sessions.Web.Dashboard.Views;
 
 /// <summary>The parts of the first page that change while somebody looks, each by the id of its element.</summary>
 internal static class LiveParts
 {
-    public static IReadOnlyDictionary<string, string> Of(PageLook look, string root) =>
+    public static IReadOnlyDictionary<string, string> Of(DashboardSnapshot look, string root) =>
         new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["figures"] = Figures(look.Overview).Text,
@@ -15,7 +15,7 @@ internal static class LiveParts
             ["node"] = Node(look.Overview).Text,
         };
 
-    private static Html Figures(PageOverview now) => Html.Of($"""
+    private static Html Figures(DashboardOverview now) => Html.Of($"""
         {Tile("Sessions", $"{now.SessionsInCluster}", Here(now))}
         {Tile("Created", $"{now.Rates.Created:0.#}/s", $"{now.Statistics.Created} since the start")}
         {Tile("Ended", $"{now.Rates.Ended:0.#}/s", $"{now.Statistics.Expired + now.Statistics.Invalidated} since the start")}
@@ -26,7 +26,7 @@ internal static class LiveParts
         """);
 
     // Usually every node has all of them.
-    private static FormattableString Here(PageOverview now)
+    private static FormattableString Here(DashboardOverview now)
     {
         if (now.Sessions == now.SessionsInCluster) return $"at most {now.Statistics.MostActive}";
         return $"{now.Sessions} here, at most {now.Statistics.MostActive}";
@@ -36,7 +36,7 @@ internal static class LiveParts
         <div class="tile"><span>{name}</span><b>{Invariant(value)}</b><small>{Invariant(note)}</small></div>
         """);
 
-    private static Html Members(PageOverview now, string root) => Html.Of($"""
+    private static Html Members(DashboardOverview now, string root) => Html.Of($"""
         <table>
         <thead><tr><th>Member</th><th>Life</th><th>State</th><th class="n">Lacks of ours</th><th class="n">We lack</th>
         <th class="n">Received</th><th class="n">Sent</th><th></th></tr></thead>
@@ -44,7 +44,7 @@ internal static class LiveParts
         </table>
         """);
 
-    private static Html Member(PageMember member, string root) => Html.Of($"""
+    private static Html Member(DashboardNode member, string root) => Html.Of($"""
         <tr{Html.When(member.IsSelf, $" class=\"self\"")}><td>{member.Address}{Html.When(member.IsSelf, $" <small>this node</small>")}</td>
         <td><code>{member.Incarnation}</code></td><td>{Views.State.Of(member.State)}</td>
         <td class="n">{Lag(member, member.Behind)}</td><td class="n">{Lag(member, member.Ahead)}</td>
@@ -52,7 +52,7 @@ internal static class LiveParts
         <td class="n">{Order(member, root)}</td></tr>
         """);
 
-    private static Html Order(PageMember member, string root)
+    private static Html Order(DashboardNode member, string root)
     {
         if (member.IsSelf || member.State == "unreachable") return Html.None;
         var (order, name) = member.State == "draining" ? ("resume", "Resume") : ("drain", "Drain");
@@ -61,16 +61,16 @@ internal static class LiveParts
             """);
     }
 
-    private static string Lag(PageMember member, long batches) => member.IsSelf ? "" : batches switch
+    private static string Lag(DashboardNode member, long batches) => member.IsSelf ? "" : batches switch
     {
         0 => "nothing",
         1 => "1 batch",
         _ => FormattableString.Invariant($"{batches} batches"),
     };
 
-    private static string Traffic(PageMember member, long bytes) => member.IsSelf ? "" : Amount.Bytes(bytes);
+    private static string Traffic(DashboardNode member, long bytes) => member.IsSelf ? "" : Amount.Bytes(bytes);
 
-    private static Html Settings(PageOverview now) => Html.When(now.Differing.Count > 0, $"""
+    private static Html Settings(DashboardOverview now) => Html.When(now.Differing.Count > 0, $"""
         <h2>Settings that differ</h2>
         <div class="wide"><table>
         <thead><tr><th>Setting</th><th>On this node</th><th>Elsewhere</th></tr></thead>
@@ -78,12 +78,12 @@ internal static class LiveParts
         </table></div>
         """);
 
-    private static Html Setting(PageSetting setting) => Html.Of($"""
+    private static Html Setting(DashboardSetting setting) => Html.Of($"""
         <tr><td><code>{setting.Key}</code></td><td>{setting.Value}</td>
         <td>{Html.Join(setting.Others.Select(there => Html.Of($"<div>{there.Value} <small>{there.Member}</small></div>")))}</td></tr>
         """);
 
-    private static Html Node(PageOverview now) => Html.Of($"""
+    private static Html Node(DashboardOverview now) => Html.Of($"""
         <p>This node is {State.Of(now.State)} {Progress(now.Statistics)}</p>
         {Html.When(now.IsCacheFailing, $"<p class=\"notice\">The cache accepts no changes. They are lost if all nodes stop now.</p>")}
         {(now.IsDraining ? Resume : Drain)}

@@ -1,16 +1,16 @@
 using System.Text.Json;
-using Akka.Sessions.Web.Page.Views;
+using Akka.Sessions.Web.Dashboard.Views;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Hosting;
 
-namespace Akka.Sessions.Web.Page;
+namespace Akka.Sessions.Web.Dashboard;
 
 /// <summary>
 /// The open pages. Once a second, each gets those parts of the page that have changed (server-sent events). Their number is limited, and
 /// each connection ends after some minutes: the browser then comes again, and is authorized again.
 /// </summary>
-internal sealed class LiveViewers(PageFigures figures, TimeProvider clock, IHostApplicationLifetime lifetime)
+internal sealed class LiveViewers(DashboardMetrics figures, TimeProvider clock, IHostApplicationLifetime lifetime)
 {
     public const int Most = 32;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -54,7 +54,7 @@ internal sealed class LiveViewers(PageFigures figures, TimeProvider clock, IHost
         using var timer = new PeriodicTimer(Interval, clock);
         do
         {
-            var look = await figures.LookAsync(end);
+            var look = await figures.SnapshotAsync(end);
             var changed = LiveParts.Of(look, root).Where(part => sent.GetValueOrDefault(part.Key) != part.Value).ToArray();
             foreach (var (name, html) in changed) sent[name] = html;
             // A server notices that the browser has gone only when it sends something, so it sends at least a comment.

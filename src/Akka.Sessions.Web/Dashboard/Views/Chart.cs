@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Akka.Sessions.Web.Page.Views;
+namespace Akka.Sessions.Web.Dashboard.Views;
 
 /// <summary>The last minutes in two small charts. The server draws them, so they need no script.</summary>
 internal static class Chart
@@ -11,12 +11,12 @@ internal static class Chart
     private static readonly Html InAndOut = Html.Of($"<i class=\"one\">in</i> <i class=\"two\">out</i>");
     // One line across, and one for every minute.
     private static readonly string Grid = FormattableString.Invariant($"M0 {Height / 2}H{Width}") + string.Concat(
-        Enumerable.Range(1, (int)PageHistory.Window.TotalMinutes - 1).Select(
-            minute => FormattableString.Invariant($"M{Width * minute / PageHistory.Window.TotalMinutes:0} 0V{Height}")));
+        Enumerable.Range(1, (int)MetricsHistory.Window.TotalMinutes - 1).Select(
+            minute => FormattableString.Invariant($"M{Width * minute / MetricsHistory.Window.TotalMinutes:0} 0V{Height}")));
 
     private static readonly int[] Steps = [1, 2, 5, 10];
 
-    public static Html Of(PageLook look)
+    public static Html Of(DashboardSnapshot look)
     {
         var sessions = Curve(look, look.Samples.Select(sample => (double)sample.Sessions));
         var bytesIn = Curve(look, Rates(look, rates => rates.BytesIn));
@@ -31,7 +31,7 @@ internal static class Chart
         string title, Html legend, Func<double, string> amount, params (string Kind, (double Age, double Value)[] Points)[] curves)
     {
         var top = Ceiling(curves.SelectMany(curve => curve.Points).Select(point => point.Value).DefaultIfEmpty().Max());
-        var minutes = PageHistory.Window.TotalMinutes;
+        var minutes = MetricsHistory.Window.TotalMinutes;
         return Html.Of($"""
             <figure><figcaption>{title} <span>{legend}</span></figcaption><div class="plot">
             <svg viewBox="0 0 {Width} {Height}" preserveAspectRatio="none" role="img" aria-label="{title}, the last {minutes:0} minutes">
@@ -53,15 +53,15 @@ internal static class Chart
     }
 
     // Ages are fractions of the window. One point before it is kept, so that the line begins at the edge.
-    private static (double Age, double Value)[] Curve(PageLook look, IEnumerable<double> values)
+    private static (double Age, double Value)[] Curve(DashboardSnapshot look, IEnumerable<double> values)
     {
-        var points = look.Samples.Select(sample => look.History.AgeOf(sample) / PageHistory.Window).Zip(values).ToArray();
+        var points = look.Samples.Select(sample => look.History.AgeOf(sample) / MetricsHistory.Window).Zip(values).ToArray();
         var before = Math.Max(0, Array.FindLastIndex(points, point => point.First > 1));
         return points[before..];
     }
 
     // An average of some samples, since batches come in bursts.
-    private static IEnumerable<double> Rates(PageLook look, Func<PageRates, double> rate) => look.Samples.Select(
+    private static IEnumerable<double> Rates(DashboardSnapshot look, Func<MetricsRates, double> rate) => look.Samples.Select(
         (sample, at) => rate(look.History.Between(look.Samples[Math.Max(0, at - SamplesInRate)], sample)));
 
     // Rounds up to one, two or five with zeros, so that the scale does not change with every point.

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
-using Akka.Sessions.Web.Page;
+using Akka.Sessions.Web.Dashboard;
 
-namespace Akka.Sessions.Web.Tests.Page;
+namespace Akka.Sessions.Web.Tests.Dashboard;
 
 /// <summary>The page that stays open.</summary>
 public sealed class LivePageTests

@@ -1,14 +1,14 @@
-using Akka.Sessions.Web.Page;
+using Akka.Sessions.Web.Dashboard;
 
-namespace Akka.Sessions.Web.Tests.Page;
+namespace Akka.Sessions.Web.Tests.Dashboard;
 
 /// <summary>The figures behind the chart.</summary>
-public sealed class PageHistoryTests
+public sealed class MetricsHistoryTests
 {
     private readonly HandClock _clock = new();
-    private readonly PageHistory _history;
+    private readonly MetricsHistory _history;
 
-    public PageHistoryTests() => _history = new(_clock);
+    public MetricsHistoryTests() => _history = new(_clock);
 
     [Fact]
     public void It_keeps_a_bounded_number_whoever_looks_and_for_how_long()

@@ -1,9 +1,9 @@
-namespace Akka.Sessions.Web.Page.Views;
+namespace Akka.Sessions.Web.Dashboard.Views;
 
 /// <summary>What every page has around its content. All links begin with the path to which the page was mapped.</summary>
 /// <param name="Root">That path, without a slash at its end.</param>
 /// <param name="Node">The name of this node, for people.</param>
-internal sealed record PageLayout(string Root, string Node)
+internal sealed record DashboardLayout(string Root, string Node)
 {
     public Html Page(string title, Html content, bool isLive = false) => Html.Of($"""
         <!doctype html>
@@ -28,7 +28,7 @@ internal sealed record PageLayout(string Root, string Node)
 
         """);
 
-    public Html Overview(PageLook look)
+    public Html Overview(DashboardSnapshot look)
     {
         var parts = LiveParts.Of(look, Root);
         return Page("Sessions", isLive: true, content: Html.Of($"""

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Encodings.Web;
 
-namespace Akka.Sessions.Web.Page;
+namespace Akka.Sessions.Web.Dashboard;
 
 /// <summary>Markup. It is made only of literals and of values that were encoded, so nothing hostile can be in it.</summary>
 internal readonly record struct Html(string Text)

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Akka.Sessions.Web.Tests.Fakes;
 
-namespace Akka.Sessions.Web.Tests.Page;
+namespace Akka.Sessions.Web.Tests.Dashboard;
 
 /// <summary>What the page shows, to people and to machines, and what can be done by it.</summary>
 public sealed class PageContentTests

@@ -1,10 +1,10 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 
-namespace Akka.Sessions.Web.Tests.Page;
+namespace Akka.Sessions.Web.Tests.Dashboard;
 
 /// <summary>Who may see the page, and who may act on it.</summary>
-public sealed class PageAccessTests
+public sealed class DashboardAccessTests
 {
     private static readonly string[] Paths =
         ["/sessions", "/sessions/list", "/sessions/list/abc", "/sessions/live", "/sessions/page.js", "/sessions/index.json"];

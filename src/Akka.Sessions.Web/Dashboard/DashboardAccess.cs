@@ -5,10 +5,10 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
 
-namespace Akka.Sessions.Web.Page;
+namespace Akka.Sessions.Web.Dashboard;
 
 /// <summary>Who may see the page, and which requests may act: nobody until the application says who, and never another site.</summary>
-internal sealed class PageAccess(SessionsPageOptions options, IHostEnvironment environment, ILogger log)
+internal sealed class DashboardAccess(SessionsPageOptions options, IHostEnvironment environment, ILogger log)
 {
     private const string SecFetchSite = "Sec-Fetch-Site";
 

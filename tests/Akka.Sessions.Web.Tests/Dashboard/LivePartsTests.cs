@@ -1,8 +1,8 @@
-using Akka.Sessions.Web.Page;
-using Akka.Sessions.Web.Page.Views;
+using Akka.Sessions.Web.Dashboard;
+using Akka.Sessions.Web.Dashboard.Views;
 using Akka.Sessions.Web.Tests.Fakes;
 
-namespace Akka.Sessions.Web.Tests.Page;
+namespace Akka.Sessions.Web.Tests.Dashboard;
 
 /// <summary>What the page shows of moments that a test does not catch on a running node.</summary>
 public sealed class LivePartsTests
@@ -59,7 +59,7 @@ public sealed class LivePartsTests
     private static IReadOnlyDictionary<string, string> PartsOf(
         SessionManagerStatus status, SessionStatistics statistics, int inCluster = 0)
     {
-        var overview = PageOverview.Of(status, statistics, default) with { SessionsInCluster = inCluster };
-        return LiveParts.Of(new(overview, [], new PageHistory(TimeProvider.System)), "/sessions");
+        var overview = DashboardOverview.Of(status, statistics, default) with { SessionsInCluster = inCluster };
+        return LiveParts.Of(new(overview, [], new MetricsHistory(TimeProvider.System)), "/sessions");
     }
 }

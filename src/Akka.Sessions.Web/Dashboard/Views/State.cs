@@ -1,4 +1,4 @@
-namespace Akka.Sessions.Web.Page.Views;
+namespace Akka.Sessions.Web.Dashboard.Views;
 
 /// <summary>The state of a member, as a coloured word.</summary>
 internal static class State
