@@ -37,7 +37,8 @@ internal sealed class CacheAccessTimes(CachePartitions partitions)
         if (now - ToldOf(partition, key, entry) < Slack(entry)) return;
         var mark = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(mark, now);
-        _ = partitions.WriteAsync(key.Partition, new Dictionary<string, byte[]?>(StringComparer.Ordinal) { [key.MarkName] = mark }, CommitLevel.None);
+        _ = partitions.WriteAsync(
+            key.Partition, new Dictionary<string, byte[]?>(StringComparer.Ordinal) { [key.MarkName] = mark }, CommitLevel.None);
     }
 
     /// <summary>Forgets the uses of entries that are gone.</summary>

@@ -56,7 +56,9 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
     /// <returns>False if nothing was written.</returns>
     public Task<bool> WriteAsync(
         int partition, IReadOnlyDictionary<string, byte[]?> changes, CommitLevel level, CancellationToken cancellationToken = default) =>
-        Node is null && IsLeftForStart(partition, changes) ? Task.FromResult(true) : WriteAsync(Node, partition, changes, level, cancellationToken);
+        Node is null && IsLeftForStart(partition, changes)
+            ? Task.FromResult(true)
+            : WriteAsync(Node, partition, changes, level, cancellationToken);
 
     // Many programs fill their cache first, and then start the host.
     private bool IsLeftForStart(int partition, IReadOnlyDictionary<string, byte[]?> changes) =>

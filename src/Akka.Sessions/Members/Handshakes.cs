@@ -140,7 +140,8 @@ internal sealed class Handshakes(ManagerContext node, IManagerPort port, Setting
     }
 
     private bool IsForeign(Hello hello) => SessionSettings.AreForeign(
-        (hello.Application, hello.IsContextChosen, hello.UsesFormerSystemName), (Settings.Application, Settings.IsContextChosen, Settings.UsesFormerSystemName));
+        (hello.Application, hello.IsContextChosen, hello.UsesFormerSystemName),
+        (Settings.Application, Settings.IsContextChosen, Settings.UsesFormerSystemName));
 
     private void Refuse(MemberId member, string contextName)
     {

@@ -67,7 +67,8 @@ internal sealed class KnownMembers : IHolders
 
     /// <summary>Whether to accept a message. Members that have not greeted each other accept nothing but greetings.</summary>
     public bool Accepts(ISessionMessage message, MemberId? from) =>
-        SenderValidator.Believes(message, from, View) && (message is Hello or Welcome or HelloRefused or not IMemberMessage || IsMet(((IMemberMessage)message).Member));
+        SenderValidator.Believes(message, from, View)
+        && (message is Hello or Welcome or HelloRefused or not IMemberMessage || IsMet(((IMemberMessage)message).Member));
 
     /// <summary>Takes a message. Returns false if it is not about members.</summary>
     public bool Receive(object message)

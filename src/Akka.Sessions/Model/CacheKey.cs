@@ -58,5 +58,6 @@ internal readonly record struct CacheKey(int Partition, string Name)
     public static bool IsPartition(SessionId id) => id.Value.StartsWith(Prefix, StringComparison.Ordinal);
 
     // Its id ends with the two characters with which all names in it begin.
-    private static SessionId MakeId(int partition) => SessionId.OfApplication($"{PartitionName}{Digits[partition >> 6]}{Digits[partition & 63]}");
+    private static SessionId MakeId(int partition) =>
+        SessionId.OfApplication($"{PartitionName}{Digits[partition >> 6]}{Digits[partition & 63]}");
 }

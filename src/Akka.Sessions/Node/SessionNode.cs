@@ -83,7 +83,8 @@ internal sealed class SessionNode
     public string EndReason => ReasonOf(_shutdown);
 
     /// <summary>What the next life of this node takes over. Only to be read when this one has ended.</summary>
-    public RestartState RestartState => new(Counters, [.. Shared.Former, new PreviousIncarnation(Shared.Sessions, Shared.Contact)], Shared.IsDrained);
+    public RestartState RestartState =>
+        new(Counters, [.. Shared.Former, new PreviousIncarnation(Shared.Sessions, Shared.Contact)], Shared.IsDrained);
 
     /// <exception cref="SessionSettingsException">The actor system lacks something, or has sessions already.</exception>
     public static SessionNode Start(

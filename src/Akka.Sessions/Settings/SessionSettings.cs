@@ -128,7 +128,8 @@ internal sealed record SessionSettings(SettingsReader Hocon)
     /// so does an heir.
     /// </summary>
     public static bool AreForeign(
-        (string Application, bool IsContextChosen, bool UsesFormerSystemName) one, (string Application, bool IsContextChosen, bool UsesFormerSystemName) other) =>
+        (string Application, bool IsContextChosen, bool UsesFormerSystemName) one,
+        (string Application, bool IsContextChosen, bool UsesFormerSystemName) other) =>
         one.Application.Length > 0 && other.Application.Length > 0
             && !one.Application.Equals(other.Application, StringComparison.OrdinalIgnoreCase)
             && !(one.IsContextChosen && other.IsContextChosen)

@@ -184,7 +184,8 @@ internal sealed class BackupWriter
 
         var refused = tried.Values.FirstOrDefault(one => one.Failure is not null).Failure;
         // Even if single sessions were refused: writing everything again would not help them.
-        if (tried.Count == sessions.Count) takesAny |= await _losses.MarkAsync(BackupEntryWriter.CallTimeout, cancellationToken) || sessions.Count == 0;
+        if (tried.Count == sessions.Count)
+            takesAny |= await _losses.MarkAsync(BackupEntryWriter.CallTimeout, cancellationToken) || sessions.Count == 0;
         Judge(sessions.Count - tried.Values.Count(one => one.Failure is null), takesAny, refused, now);
     }
 

@@ -97,7 +97,8 @@ internal static class CommonFormat
     }
 
     /// <summary>Earlier releases let nobody in who says the name of another application, and anybody who says none.</summary>
-    public static (string Application, string Heir) Application(string name, bool usesFormerSystemName) => usesFormerSystemName ? ("", name) : (name, "");
+    public static (string Application, string Heir) Application(string name, bool usesFormerSystemName) =>
+        usesFormerSystemName ? ("", name) : (name, "");
 
     public static string ReadApplication(string application, string heir) =>
         WireLimits.Text(heir.Length > 0 ? heir : application, WireLimits.ApplicationLength, "name of an application");
