@@ -8,6 +8,17 @@ internal static partial class Log
     /// <summary>The events that one fault of the cluster causes in every request. Their repeats are counted.</summary>
     public static readonly int[] OfEveryRequest = [4001, 4003, 4004, 4005, 4006, 4009, 4010, 4038, 4040, 4041];
 
+    /// <summary>Logs why a session did not accept the changes of a request.</summary>
+    public static void ChangesRefused(this ILogger log, string session, Exception reason)
+    {
+        if (reason is SessionEndedException ended) log.ChangesDropped(session, ended.Reason);
+        else if (reason is SessionsStoppedException) log.NodeStopped(session);
+        else if (reason is SessionLimitException) log.ChangesOverLimit(session, reason.Message);
+        else if (reason is not TooManySessionsException full) log.NotWritten(session, reason.Message);
+        // The node itself logs that its memory is full, and only once, because such requests come in thousands.
+        else if (!full.IsForMemory) log.SessionRefused(full.Message);
+    }
+
     [LoggerMessage(4000, LogLevel.Debug, "A session cookie without a valid session id was ignored ({Length} characters)")]
     public static partial void CookieRefused(this ILogger log, int length);
 

@@ -3,6 +3,7 @@ using Akka.Sessions.Web.Binding;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Net.Http.Headers;
 
 namespace Akka.Sessions.Web.Cookies;
 
@@ -16,8 +17,10 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
 
     // Validated at start, though CookieBuilder allows null.
     private readonly string _name = options.Cookie.Name!;
-    private readonly CookieContent _content = new(options.ProtectCookie ? Protector(protection, options.Cookie.Name!) : null);
+    private readonly CookieContent _content =
+        new(options.ProtectCookie ? protection?.CreateProtector("Akka.Sessions.Web.SessionCookie", "v1", options.Cookie.Name!) : null);
 
+    private readonly string _nameInHeader = $"{options.Cookie.Name}=";
     private readonly string _nextName = $"{options.Cookie.Name}.next";
     private readonly string _markName = $"{options.Cookie.Name}.signed-in";
     private readonly SentTokens _sent = new(clock, options.CookieGrace);
@@ -26,7 +29,7 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
     public CookiesOfRequest Read(HttpContext context)
     {
         var request = context.Request;
-        var texts = CookiesOfName.In(request, _name, MostSessions);
+        var texts = SessionCookiesOf(request);
         var next = request.Cookies[_nextName];
         var sessions = texts.Length == 0 ? [] : new CarriedCookie[texts.Length];
         CarriedCookie first = default;
@@ -94,6 +97,17 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
         Append(context, name, "", attributes);
     }
 
+    // ASP.NET Core keeps only the last cookie of a name, but browsers send the one that fits the path best first.
+    private string[] SessionCookiesOf(HttpRequest request)
+    {
+        if (request.Cookies[_name] is not { } last) return [];
+        var header = request.Headers.Cookie;
+        if (header.ToString().AsSpan().Count(_nameInHeader) < 2 || !CookieHeaderValue.TryParseList(header, out var all)) return [last];
+        var values = all.Where(cookie => cookie.Name == _name).Select(cookie => Uri.UnescapeDataString(cookie.Value.ToString()));
+        // Other middleware may have replaced request.Cookies, which then counts more than the header.
+        return values.Distinct().Take(MostSessions).ToArray() is { Length: > 1 } several ? several : [last];
+    }
+
     private CookieOptions Attributes(HttpContext context)
     {
         var attributes = _session.Build(context);
@@ -101,9 +115,6 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
             attributes.Extensions.Add(Partitioned);
         return attributes;
     }
-
-    private static IDataProtector? Protector(IDataProtectionProvider? protection, string cookieName) =>
-        protection?.CreateProtector("Akka.Sessions.Web.SessionCookie", "v1", cookieName);
 
     // A shared cache must not store the response, because it would hand one browser's cookie to the next.
     private static void Append(HttpContext context, string name, string value, CookieOptions attributes)

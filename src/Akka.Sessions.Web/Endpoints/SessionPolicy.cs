@@ -9,6 +9,9 @@ namespace Akka.Sessions.Web.Endpoints;
 /// <param name="IsExclusive">No other exclusive request is served with the session meanwhile.</param>
 internal readonly record struct SessionPolicy(bool IsReadOnly, bool IsReplicated, CommitLevel? Level, bool IsExclusive)
 {
+    public static bool IsAttribute(object metadata) => metadata is ExclusiveSessionAttribute or ReadOnlySessionAttribute
+        or UnreplicatedSessionAttribute or SessionCommitLevelAttribute or WithoutSessionAttribute;
+
     public static SessionPolicy Of(HttpContext context, PathPatterns readOnly, PathPatterns unreplicated)
     {
         var path = context.Request.Path.Value;

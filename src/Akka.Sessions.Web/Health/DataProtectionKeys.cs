@@ -16,7 +16,6 @@ internal sealed class DataProtectionKeys(
 {
     public const string CommonName = "Data Protection keys";
 
-    private const int Attempts = 2;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private static readonly byte[] Word = "akka.sessions"u8.ToArray();
 
@@ -41,21 +40,12 @@ internal sealed class DataProtectionKeys(
 
     public async ValueTask<bool> OpensAsync(MemberId member, ReadOnlyMemory<byte> shown)
     {
-        if (_protector is not { } protector) return true;
-        var bytes = shown.ToArray();
-        for (var attempt = 1; !Opens(protector, bytes); attempt++)
-        {
-            if (attempt == Attempts)
-            {
-                log.KeysDiffer(member);
-                return false;
-            }
-
-            // If nodes start together, one may have created the first key just now.
-            await Task.Delay(Pause, clock);
-        }
-
-        return true;
+        if (_protector is not { } protector || Opens(protector, shown.ToArray())) return true;
+        // If nodes start together, one may have created the first key just now.
+        await Task.Delay(Pause, clock);
+        if (Opens(protector, shown.ToArray())) return true;
+        log.KeysDiffer(member);
+        return false;
     }
 
     private static bool Opens(IDataProtector protector, byte[] shown)

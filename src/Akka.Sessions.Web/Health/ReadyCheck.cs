@@ -10,55 +10,37 @@ namespace Akka.Sessions.Web.Health;
 /// </summary>
 internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) : IHealthCheck
 {
-    private const string Alone = "alone";
-    private const string MissingNodes = "missing";
-    private const string Unreachable = "unreachable";
-    private const string Lagging = "lagging";
-    private const string Cache = "cache";
-    private const string Memory = "memory";
-
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var status = manager.Status;
-        var data = Data(status);
-        var stands = $"{status.SessionCount} sessions, {status.Members.Count} nodes, {status.Unreachable.Count} of them unreachable.";
+        Dictionary<string, object> data = new(StringComparer.Ordinal);
+        var description = Describe(status, data);
         var result = !status.IsReady
             ? new(context.Registration.FailureStatus, $"Not ready: {string.Join("; ", Missing(status))}.", data: data)
-            : data.Count > 0
-                ? HealthCheckResult.Degraded(string.Join(' ', Amiss(status, data).Prepend(stands)), data: data)
-                : HealthCheckResult.Healthy(stands);
+            : data.Count > 0 ? HealthCheckResult.Degraded(description, data: data) : HealthCheckResult.Healthy(description);
         return Task.FromResult(result);
     }
 
-    // Only problems have an entry. That of a setting has its key, with the value here and each other value with its member.
-    private Dictionary<string, object> Data(SessionManagerStatus status)
+    // Each problem gets a sentence, and an entry in the data. That of a setting has the value here, and each other value with its member.
+    private string Describe(SessionManagerStatus status, Dictionary<string, object> data)
     {
-        var data = status.Differences.GroupBy(difference => difference.Key, StringComparer.Ordinal).ToDictionary(
-            same => same.Key,
-            object (same) => string.Join(
-                ", ", same.Select(there => $"{there.MemberValue} on {there.Member}").Prepend($"{same.First().Value} here")),
-            StringComparer.Ordinal);
-        if (status.Unreachable.Count > 0) data[Unreachable] = string.Join(", ", status.Unreachable);
-        if (status.Missing.Count > 0) data[MissingNodes] = string.Join("; ", status.Missing);
-        if (status.Lagging.Count > 0) data[Lagging] = string.Join(", ", status.Lagging);
-        if (status.IsCacheFailing) data[Cache] = "accepts no sessions";
-        if (loneNodes.SharedAddress is { } address) data[Alone] = $"beside others at {address}";
-        if (!manager.HasRoom) data[Memory] = "nearly full";
-        if (!status.IsTransferred) data["transfer"] = Progress(status);
-        return data;
-    }
+        List<string> text = [$"{status.SessionCount} sessions, {status.Members.Count} nodes, {status.Unreachable.Count} of them unreachable."];
+        if (status.Unreachable.Count > 0) text.Add($"Unreachable: {Entry("unreachable", string.Join(", ", status.Unreachable))}.");
+        if (status.Missing.Count > 0) text.Add($"Missing: {Entry("missing", string.Join("; ", status.Missing))}.");
+        if (status.Lagging.Count > 0) text.Add($"Commits do not get through to or from {Entry("lagging", string.Join(", ", status.Lagging))}.");
+        if (status.IsCacheFailing) text.Add($"The cache {Entry("cache", "accepts no sessions")}.");
+        if (loneNodes.SharedAddress is { } address)
+            text.Add($"This node is alone {Entry("alone", $"beside others at {address}")}, and visitors lose their sessions between them: "
+                + "name all in AkkaSessions:Nodes.");
+        if (!manager.HasRoom) text.Add($"The memory of a node is {Entry("memory", "nearly full")}: new sessions are refused.");
+        if (!status.IsTransferred) Entry("transfer", $"{status.TransferSharesIn} of {status.TransferShares} shares");
+        var settings = from difference in status.Differences
+                       group $"{difference.MemberValue} on {difference.Member}" by (difference.Key, difference.Value) into others
+                       select $"{others.Key.Key} is {Entry(others.Key.Key, $"{others.Key.Value} here, {string.Join(", ", others)}")}";
+        if (status.Differences.Count > 0) text.Add($"Settings differ: {string.Join("; ", settings)}.");
+        return string.Join(' ', text);
 
-    private static IEnumerable<string> Amiss(SessionManagerStatus status, Dictionary<string, object> data)
-    {
-        if (data.TryGetValue(Unreachable, out var unreachable)) yield return $"Unreachable: {unreachable}.";
-        if (data.TryGetValue(MissingNodes, out var missing)) yield return $"Missing: {missing}.";
-        if (data.TryGetValue(Lagging, out var lagging)) yield return $"Commits do not get through to or from {lagging}.";
-        if (data.TryGetValue(Cache, out var cache)) yield return $"The cache {cache}.";
-        if (data.TryGetValue(Alone, out var beside))
-            yield return $"This node is alone {beside}, and visitors lose their sessions between them: name all in AkkaSessions:Nodes.";
-        if (data.TryGetValue(Memory, out var memory)) yield return $"The memory of a node is {memory}: new sessions are refused.";
-        string[] keys = [.. status.Differences.Select(difference => difference.Key).Distinct(StringComparer.Ordinal)];
-        if (keys.Length > 0) yield return $"Settings differ: {string.Join("; ", keys.Select(key => $"{key} is {data[key]}"))}.";
+        object Entry(string key, string value) => data[key] = value;
     }
 
     private static IEnumerable<string> Missing(SessionManagerStatus status)
@@ -69,6 +51,4 @@ internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) :
             status.IsUp, status.IsTransferred, status.IsLinked, status.Awaited, status.TransferSharesIn, status.TransferShares);
         foreach (var reason in missing) yield return reason;
     }
-
-    private static string Progress(SessionManagerStatus status) => $"{status.TransferSharesIn} of {status.TransferShares} shares";
 }

@@ -6,39 +6,25 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Akka.Sessions.Web.Middleware;
 
 /// <summary>A response body that sends nothing before the session is committed, and nothing at all if the response is refused.</summary>
-internal sealed class HeldBackBody : StreamResponseBodyFeature, IHttpResponseBodyFeature
+internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer answer)
+    : StreamResponseBodyFeature(new HeldBackStream(inner, answer), inner), IHttpResponseBodyFeature
 {
-    private readonly HeldBackStream _stream;
-    private readonly IHttpResponseBodyFeature _inner;
+    PipeWriter IHttpResponseBodyFeature.Writer => field ??= new HeldBackWriter(Writer, Stream);
 
-    public HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer answer)
-        : this(inner, new HeldBackStream(inner, answer))
-    {
-    }
-
-    private HeldBackBody(IHttpResponseBodyFeature inner, HeldBackStream stream)
-        : base(stream, inner)
-    {
-        _inner = inner;
-        _stream = stream;
-    }
-
-    PipeWriter IHttpResponseBodyFeature.Writer => field ??= new HeldBackWriter(Writer, _stream);
-
-    public override async Task StartAsync(CancellationToken cancellationToken = default)
-        => await _stream.OpenAsync(cancellationToken);
+    public override async Task StartAsync(CancellationToken cancellationToken = default) =>
+        await ((HeldBackStream)Stream).OpenAsync(cancellationToken);
 
     public override async Task SendFileAsync(string path, long offset, long? count, CancellationToken cancellationToken)
     {
         // What was written before the file must be sent before it.
         await FlushWriterAsync();
-        if (await _stream.OpenAsync(cancellationToken)) await _inner.SendFileAsync(path, offset, count, cancellationToken);
+        if (await ((HeldBackStream)Stream).OpenAsync(cancellationToken)) await PriorFeature!.SendFileAsync(path, offset, count, cancellationToken);
     }
 
     public override async Task CompleteAsync()
     {
         await base.CompleteAsync();
-        await _inner.CompleteAsync();
+        await PriorFeature!.CompleteAsync();
     }
 
     /// <summary>Sends what was written but not flushed. The response does not end with that, since others may still write to it.</summary>
@@ -114,7 +100,7 @@ internal sealed class HeldBackBody : StreamResponseBodyFeature, IHttpResponseBod
     /// Sends the header when it is flushed before there is a body, as the server's own writer does. A gRPC client may wait for that. The
     /// writer of a stream does nothing then.
     /// </summary>
-    private sealed class HeldBackWriter(PipeWriter inner, HeldBackStream stream) : PipeWriter
+    private sealed class HeldBackWriter(PipeWriter inner, Stream stream) : PipeWriter
     {
         public override bool CanGetUnflushedBytes => inner.CanGetUnflushedBytes;
 

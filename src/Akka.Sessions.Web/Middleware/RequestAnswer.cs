@@ -16,8 +16,8 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
 
     private readonly MissedCommitPolicy _policy = session.OnMissedCommit;
 
-    // Nothing of the body has left, so another response can take its place.
-    private bool _isHeldBack;
+    // Holds the body back, so that another response can take its place.
+    private HeldBackBody? _body;
 
     // The request has thrown an exception, so the application sends an error page: perhaps a redirect to one, or one with status 200.
     private bool _hasFailed;
@@ -58,44 +58,17 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
     }
 
     /// <summary>Runs the rest of the pipeline and commits what it has changed.</summary>
-    public Task RunAsync(RequestDelegate next)
+    public async Task RunAsync(RequestDelegate next)
     {
+        session.BeginUse();
         if (AwaitsEvents) session.EndUse();
         // With the policy Log, a miss refuses no response, except on a node that has left its cluster or has no memory left.
-        return _policy is MissedCommitPolicy.Log && sessions.Manager is { IsDraining: false, HasRoom: true }
-            ? RunAndCommitAsync(next)
-            : RunHeldBackAsync(next);
-    }
-
-    /// <summary>Commits before the first byte. Throws or prepares a 503 if the policy says so.</summary>
-    public async ValueTask CommitFirstAsync()
-    {
-        await session.CommitChangesAsync();
-        if (session.Missed is not { } missed || IsRefused || Response.HasStarted) return;
-        _judged = missed;
-        if (_hasFailed || Response.StatusCode >= StatusCodes.Status400BadRequest) return;
-        if (_policy is MissedCommitPolicy.Throw) throw missed;
-        if (_isHeldBack && IsForMemory(missed.InnerException)) RefuseForMemory();
-        else if (_policy is MissedCommitPolicy.ServiceUnavailable) Refuse();
-    }
-
-    private static bool IsForMemory(Exception? refusal) =>
-        refusal is TooManySessionsException { IsForMemory: true } or SessionLimitException { Key: MemoryKey };
-
-    // The server would commit at the first byte too, but an exception there leaves no room for the application's error page.
-    private async Task RunHeldBackAsync(RequestDelegate next)
-    {
-        var inner = context.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
-        var body = new HeldBackBody(inner, this);
-        context.Features.Set<IHttpResponseBodyFeature>(body);
-        _isHeldBack = true;
+        // The server would commit at the first byte too, but an exception there leaves no room for the application's error page.
+        if (_policy is not MissedCommitPolicy.Log || sessions.Manager is not { IsDraining: false, HasRoom: true })
+            context.Features.Set<IHttpResponseBodyFeature>(_body = new(context.Features.GetRequiredFeature<IHttpResponseBodyFeature>(), this));
         try
         {
-            await RunAndCommitAsync(async request =>
-            {
-                await next(request);
-                await body.FlushWriterAsync();
-            });
+            if (await RunEndpointAsync(next)) await CommitLastAsync();
         }
         catch
         {
@@ -104,48 +77,48 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
         }
         finally
         {
-            context.Features.Set(inner);
+            if (_body is not null) context.Features.Set(_body.PriorFeature);
+            session.EndUse();
         }
     }
 
-    private async Task RunAndCommitAsync(RequestDelegate next)
+    /// <summary>Commits before the first byte. Throws or prepares a 503 if the policy says so.</summary>
+    public async ValueTask CommitFirstAsync()
+    {
+        await session.CommitChangesAsync();
+        if (session.Commits.Missed is not { } missed || IsRefused || Response.HasStarted) return;
+        _judged = missed;
+        if (_hasFailed || Response.StatusCode >= StatusCodes.Status400BadRequest) return;
+        if (_policy is MissedCommitPolicy.Throw) throw missed;
+        if (IsForMemory(missed.InnerException) || MayRefuse) Refuse(missed.InnerException);
+    }
+
+    private bool IsForMemory(Exception? refusal) => _body is not null && !Response.HasStarted
+        && refusal is TooManySessionsException { IsForMemory: true } or SessionLimitException { Key: MemoryKey };
+
+    // Returns false if the response is refused.
+    private async Task<bool> RunEndpointAsync(RequestDelegate next)
     {
         try
         {
             await next(context);
+            if (_body is not null) await _body.FlushWriterAsync();
+            session.LogLateEndpoint();
+            return true;
         }
-        catch (MissedCommitException) when (MayRefuse)
+        catch (Exception refusal) when (
+            IsForMemory(refusal) || (MayRefuse && refusal is MissedCommitException or SessionUnansweredException or SessionsStoppedException))
         {
-            Refuse();
-            return;
-        }
-        catch (SessionUnansweredException unanswered) when (MayRefuse)
-        {
-            sessions.Log.NotWritten(session.Session.Id, unanswered.Message);
-            Refuse();
-            return;
-        }
-        catch (SessionsStoppedException) when (MayRefuse)
-        {
-            sessions.Log.NodeStopped(session.Session.Id);
-            Refuse();
-            return;
-        }
-        catch (InvalidOperationException full) when (_isHeldBack && !Response.HasStarted && IsForMemory(full))
-        {
-            RefuseForMemory();
-            return;
+            if (refusal is SessionUnansweredException or SessionsStoppedException) sessions.Log.ChangesRefused(session.Session.Id, refusal);
+            Refuse(refusal);
+            return false;
         }
         catch
         {
-            _hasFailed = true;
             // What was changed before the failure is kept. Not every server calls OnCompleted for a failed response.
             await session.CommitOrLogAsync();
             throw;
         }
-
-        session.LogLateEndpoint();
-        await CommitLastAsync();
     }
 
     private async Task OnStartingAsync()
@@ -165,7 +138,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
         }
 
         await session.CommitChangesAsync();
-        if (_policy is MissedCommitPolicy.Log || session.Missed is not { } missed || missed == _judged) return;
+        if (_policy is MissedCommitPolicy.Log || session.Commits.Missed is not { } missed || missed == _judged) return;
         if (_policy is MissedCommitPolicy.Throw) throw missed;
         sessions.Log.ConnectionCut();
         context.Abort();
@@ -179,15 +152,9 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
     }
 
     // Memory becomes free when other sessions end, which takes minutes.
-    private void RefuseForMemory()
+    private void Refuse(Exception? reason)
     {
         IsRefused = true;
-        Refuse(Response, after: "60");
-    }
-
-    private void Refuse()
-    {
-        IsRefused = true;
-        Refuse(Response);
+        Refuse(Response, after: IsForMemory(reason) ? "60" : "1");
     }
 }

@@ -26,7 +26,9 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
 
     private Task ServeAsync(HttpContext context)
     {
-        var session = context.Features.Get<RequestSession>()?.Enter() ?? new RequestSession(context, sessions);
+        var session = context.Features.Get<RequestSession>();
+        session?.ChooseEndpoint();
+        session ??= new(context, sessions);
         return session.NeedsLease ? ServeAloneAsync(context, session) : ServeAsync(context, session);
     }
 
@@ -74,15 +76,7 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
         var answer = new RequestAnswer(context, session, sessions);
         answer.Register();
         if (session.Binding.NeedsUser) await ArriveAsync(context, session);
-        session.BeginUse();
-        try
-        {
-            await answer.RunAsync(next);
-        }
-        finally
-        {
-            session.EndUse();
-        }
+        await answer.RunAsync(next);
     }
 
     // The page after a sign-in may send several requests at once. Without a known user each would choose another id, so they take turns.

@@ -10,79 +10,38 @@ namespace Akka.Sessions.Web.Plain;
 /// there. An application that calls <see cref="LoadAsync"/> first blocks no thread.
 /// </summary>
 internal sealed class PlainSession(
-    WebSessions sessions, PlainKey key, PlainTimeouts timeouts, Func<bool> tryEstablish, bool isNewKey)
-    : SessionAttributes(sessions.Serializer, sessions.IsAbsent)
+    WebSessions sessions, TypedValues values, PlainKey key, PlainTimeouts timeouts, Func<bool> tryEstablish, bool isNewKey)
+    : SessionAttributes(values)
 {
     // Several times as long as a member needs to answer.
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMilliseconds(50);
 
     private readonly bool _isNewKey = isNewKey;
-    private readonly RequestCommits _commits = new(sessions, sessions.Options.OnMissedCommit);
+    private readonly RequestCommits _commits = new(sessions);
     // Only the commit shows that the request is over. If an application commits by itself and goes on, its later uses count as accesses.
-    private readonly SessionInUse _current = new(isRunning: true);
+    private readonly SessionInUse _current = new(values, isRunning: true);
     private bool _isLookedUp = isNewKey;
     private bool _isUncertain;
     private int _life;
 
-    public override bool MayChange => true;
+    public override bool IsAvailable => Found is not null || !_isUncertain;
 
-    public override bool IsAvailable
-    {
-        get
-        {
-            LookUp();
-            return _current.Session is not null || !_isUncertain;
-        }
-    }
-
-    /// <summary>A one-way hash of the id, because applications log it.</summary>
     public override string Id => (Found?.Id ?? key.IdOf(_life)).ToString();
 
-    /// <summary>The id itself, where a session was found or begun.</summary>
-    public SessionId? FoundId => Found?.Id;
-
-    protected override IEnumerable<string> Names => Found?.Names ?? [];
-
-    private IReplicatedSession? Found
+    /// <summary>Blocks the thread if <see cref="LoadAsync"/> was not called and the session is not on this node.</summary>
+    public override IReplicatedSession? Found
     {
         get
         {
-            LookUp();
+            if (!_isLookedUp) Blocking.Wait(LookUpAsync());
             return _current.Session;
         }
     }
 
-    public override bool TryRead(string name, out ReadOnlyMemory<byte> value)
+    public override void Write(string name, byte[]? value)
     {
-        value = default;
-        return Found is { } session && session.TryGetValue(name, out value);
-    }
-
-    public override void Write(string name, byte[] value)
-    {
-        if (Found is { } session)
-        {
-            session.Set(name, value);
-            return;
-        }
-
-        if (_life == PlainKey.Lives)
-        {
-            throw new InvalidOperationException(
-                $"This browser's session ended {PlainKey.Lives} times within akka.sessions.tombstone-retention. It gets no other one yet.");
-        }
-
-        var made = sessions.Manager.Create(key.IdOf(_life));
-        // Set first: if the value is refused, no session begins.
-        made.Set(name, value);
-        if (!tryEstablish())
-        {
-            throw new InvalidOperationException(
-                "A session cannot be established: the response has started, so its cookie can no longer be sent.");
-        }
-
-        if (made.IdleTimeout != timeouts.Idle) made.IdleTimeout = timeouts.Idle;
-        _current.Session = made;
+        if (value is not null && Found is null) Begin(name, value);
+        else base.Write(name, value);
     }
 
     /// <summary>Asks the other members when the session is not here.</summary>
@@ -116,12 +75,9 @@ internal sealed class PlainSession(
         if (_current.Session is not { } session) return;
         try
         {
-            if (Values.WriteOrGiveUp() is { } refused) _commits.GiveUp(session, refused);
+            _commits.WriteValues(session, Values);
             if (session.HasChanges && await _commits.TryCommitAsync(session, level: null, cancellationToken) is not null)
-            {
                 _current.Session = null;
-                Values.ForgetAll();
-            }
         }
         finally
         {
@@ -131,14 +87,17 @@ internal sealed class PlainSession(
         if (sessions.Options.OnMissedCommit is not MissedCommitPolicy.Log && _commits.Missed is { } missed) throw missed;
     }
 
-    protected override void RemoveAttribute(string name) => Found?.Remove(name);
-
-    protected override void ClearAttributes() => Found?.Clear();
-
-    // Blocks the thread if LoadAsync was not called and the session is not on this node.
-    private void LookUp()
+    private void Begin(string name, byte[] value)
     {
-        if (!_isLookedUp) Blocking.Wait(LookUpAsync());
+        if (_life == PlainKey.Lives)
+            throw new InvalidOperationException(
+                $"This browser's session ended {PlainKey.Lives} times within akka.sessions.tombstone-retention. It gets no other one yet.");
+        var made = sessions.Manager.Create(key.IdOf(_life));
+        // Set first: if the value is refused, no session begins.
+        made.Set(name, value);
+        if (!tryEstablish()) throw new InvalidOperationException(RequestSession.TooLateToBegin);
+        if (made.IdleTimeout != timeouts.Idle) made.IdleTimeout = timeouts.Idle;
+        _current.Session = made;
     }
 
     private async Task LookUpAsync()

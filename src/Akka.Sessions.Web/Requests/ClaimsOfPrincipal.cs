@@ -14,21 +14,18 @@ internal static class ClaimsOfPrincipal
     /// </summary>
     public static bool HasSameSubjectAs(this ClaimsPrincipal principal, ClaimsPrincipal other) =>
         SubjectOf(principal) is { } subject && SubjectOf(other) is { } otherSubject
-            ? subject == otherSubject
+            ? (subject.Issuer, subject.Value) == (otherSubject.Issuer, otherSubject.Value)
             : principal.HasSameClaimsAs(other);
 
     public static bool HasSameClaimsAs(this ClaimsPrincipal principal, ClaimsPrincipal other) => Of(principal).SequenceEqual(Of(other));
 
     /// <summary>Returns the claims that show who somebody is. Others may change with each sign-in.</summary>
     public static IEnumerable<Claim> IdentifyingClaims(this ClaimsPrincipal principal) =>
-        SubjectClaimOf(principal) is { } subject ? [subject] : principal.Claims;
+        SubjectOf(principal) is { } subject ? [subject] : principal.Claims;
 
     private static IEnumerable<(string Type, string Value)> Of(ClaimsPrincipal principal) =>
         principal.Claims.Select(claim => (claim.Type, claim.Value)).Order();
 
-    private static (string Issuer, string Value)? SubjectOf(ClaimsPrincipal principal) =>
-        SubjectClaimOf(principal) is { } found ? (found.Issuer, found.Value) : null;
-
-    private static Claim? SubjectClaimOf(ClaimsPrincipal principal) =>
+    private static Claim? SubjectOf(ClaimsPrincipal principal) =>
         Subjects.Select(principal.FindFirst).FirstOrDefault(claim => claim is not null);
 }

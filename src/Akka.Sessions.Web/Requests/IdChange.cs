@@ -4,7 +4,7 @@ using Akka.Sessions.Web.Endpoints;
 namespace Akka.Sessions.Web.Requests;
 
 /// <summary>Changes, follows or ends the id of a request's session, and tells its <see cref="SessionBinding"/> what came of that.</summary>
-internal sealed class IdChange(RequestSession request, RequestCommits commits, WebSessions sessions)
+internal sealed class IdChange(RequestSession request, WebSessions sessions)
 {
     // A session's id changes at each sign-in, so a former id may be several changes behind.
     private const int MaxChangesFollowed = 16;
@@ -15,13 +15,12 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
         set => request.Binding = value;
     }
 
-    // A read-only endpoint only promises that it leaves the session alone itself.
-    private IReplicatedSession? Writable => request.Current is { } session ? ReadOnlySession.Unguarded(session) : null;
+    private RequestCommits Commits => request.Commits;
 
     /// <summary>For <see cref="IReplicatedSessionFeature.RotateIdAsync"/>.</summary>
     public async ValueTask<CommitReceipt> RotateAsync(CancellationToken cancellationToken)
     {
-        if (request.IsReadOnly) throw ReadOnlySession.Refusal("its id was not changed");
+        if (request.IsReadOnly) throw ReadOnlyGuard.Refusal("its id was not changed");
         request.ThrowIfStarted("The session id cannot be changed: the response has started, so the new cookie can no longer be sent.");
         // The next request may find the session after all, under an id that somebody else may know.
         var isUnanswered = Binding.Cookie.State is CookieState.Unanswered;
@@ -34,7 +33,7 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
 
         // No browser has the id of a new session yet, so nobody can have planted it.
         var receipt = await request.CommitAsync(cancellationToken: cancellationToken);
-        return isUnanswered ? commits.Unreached(request.Former, receipt) : receipt;
+        return isUnanswered ? Commits.Unreached(request.Former, receipt) : receipt;
     }
 
     /// <summary>Called before the endpoint runs, if the state needs to know who is signed in.</summary>
@@ -75,7 +74,7 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
         (request.Person, Binding) = (person, Binding.SigningIn(isFromOtherSite));
         if (changesId) await ChangeForAsync(person);
         // The session has begun or got its id in this request.
-        else if (!isOwner && Writable is { IsNew: false } session) SignedInPerson.Note(session, person);
+        else if (!isOwner && request.Current is { IsNew: false } session) SignedInPerson.Note(session, person);
         // The request may not have reached the middleware.
         await TakeStandInAsync(isOwn: false);
     }
@@ -83,21 +82,21 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
     /// <summary>Called when a scheme without a cookie signs out, so that the user's next sign-in there counts as one.</summary>
     public void SignOut()
     {
-        if (Writable is { } session) SignedInPerson.Note(session, person: null);
+        if (request.Current is { } session) SignedInPerson.Note(session, person: null);
     }
 
     /// <summary>For <see cref="IReplicatedSessionFeature.InvalidateAsync"/>.</summary>
     public async ValueTask<CommitReceipt> InvalidateAsync(CancellationToken cancellationToken)
     {
-        if (request.IsReadOnly) throw ReadOnlySession.Refusal("it was not invalidated");
+        if (request.IsReadOnly) throw ReadOnlyGuard.Refusal("it was not invalidated");
         var (session, level) = (request.Current, request.LevelOf(request.CommitLevel));
         var unfound = await EndUnfoundAsync(level, cancellationToken);
         var receipt = unfound ?? RequestCommits.Nothing(request.CommitLevel);
         try
         {
-            if (session is { IsNew: false }) receipt = commits.Judge(session.Id, await session.InvalidateAsync(level, cancellationToken));
+            if (session is { IsNew: false }) receipt = Commits.Judge(session.Id, await session.InvalidateAsync(level, cancellationToken));
             // Whoever has planted an id must not be able to end the session that has followed it.
-            else if (request.Former is FormerSession.Moved) receipt = commits.Unreached(request.Former, receipt);
+            else if (request.Former is FormerSession.Moved) receipt = Commits.Unreached(request.Former, receipt);
             if (session is { IsNew: false } || request.Former is FormerSession.Moved or FormerSession.Unanswered) Binding = Binding.Ended();
         }
         catch (SessionEndedException ended) when (ended.Reason is not SessionEndReason.Moved)
@@ -105,24 +104,25 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
             request.Lose(ended);
         }
 
-        request.UseInstead(null);
+        request.Current = null;
         return receipt;
     }
 
     // What the user's own sign-in has written replaces what a former user has left.
     private async ValueTask TakeStandInAsync(bool isOwn)
     {
-        if (!Binding.HasBoth || request.Next is not { IsEnded: false } standIn || Writable is not { } former) return;
+        if (!Binding.HasBoth || request.Next is not { IsEnded: false } standIn || request.Current is not { } former) return;
         if (!isOwn && !StandIn.IsFor(standIn, Binding.Cookie.Id, former)) return;
-        if (!await StandIn.MoveAsync(standIn, former, overwrites: isOwn, commits)) Binding = Binding.StandInKept();
+        if (!await StandIn.MoveAsync(standIn, former, overwrites: isOwn, Commits)) Binding = Binding.StandInKept();
     }
 
     // A session in the cookie ".next" may have been planted. So only what this request or this user has written comes along.
     private async ValueTask FollowAsync(SignedInPerson? person)
     {
         if (await FindOwnAsync(Binding.IdToFollow, person) is not { } own) return;
-        if (Writable?.Id == own.Id) own = Writable!;
-        else if (Writable is { } present && (present.IsNew || person!.Owns(present))) StandIn.Copy(present, own, present.IsNew, commits);
+        var present = request.Current;
+        if (present?.Id == own.Id) own = present;
+        else if (present is not null && (present.IsNew || person!.Owns(present))) StandIn.Copy(present, own, present.IsNew, Commits);
         GoOnWith(own);
     }
 
@@ -135,7 +135,7 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
             var isUnfound = cookie.State is CookieState.Unanswered || cookie.Former is FormerSession.Invalidated;
             if (!isUnfound || cookie.Id is not { } id) continue;
             var end = await sessions.Manager.InvalidateAsync(id, level, cancellationToken);
-            end = end is { IsSatisfied: false, Token: null } ? commits.Unreached(cookie.Former, end) : commits.Judge(id, end);
+            end = end is { IsSatisfied: false, Token: null } ? Commits.Unreached(cookie.Former, end) : Commits.Judge(id, end);
             if (receipt is not { IsSatisfied: false }) receipt = end;
         }
 
@@ -144,7 +144,7 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
 
     private async ValueTask ChangeForAsync(SignedInPerson? person)
     {
-        if (Writable is not { } session) return;
+        if (request.Current is not { } session) return;
         var hadChanges = session.HasChanges;
         try
         {
@@ -153,13 +153,13 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
         catch (SessionLimitException over)
         {
             // The id must change even if the session's changes are refused. They are dropped by now, so the second attempt has none.
-            commits.GiveUpAll(session, over);
+            Commits.GiveUp(session, over);
             await ChangeAsync(session, person: null, CancellationToken.None);
         }
         catch (SessionEndedException ended)
         {
             // Another request has ended the session, so nobody can share it.
-            if (hadChanges) commits.Drop(session, ended.Reason);
+            if (hadChanges) Commits.GiveUp(session, ended);
             if (await FindOwnAsync(session.Id, person) is { } moved) GoOnWith(moved);
         }
     }
@@ -176,7 +176,7 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
             if (person is null) StandIn.Detach(session);
             if (Binding.Next.State is CookieState.Unanswered) StandIn.Expect(session);
             var receipt = await (person is null ? session.RotateIdAsync(cancellation) : session.RotateIdForAsync(person.Hash));
-            commits.Judge(session.Id, receipt);
+            Commits.Judge(session.Id, receipt);
             // If another node has chosen another id at the same moment, the session may be somebody else's.
             if (await FindAsync(former) is { EndedFor: not null } change && change.NewId != session.Id)
                 GoOnWith(await FindOwnAsync(session.Id, person) ?? throw new SessionEndedException(SessionEndReason.Moved));
@@ -200,7 +200,7 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
         if (await FindOwnAsync(moved.NewId, person) is { } own)
         {
             // The changes follow the session to its new id.
-            var receipt = commits.Judge(own.Id, await session.CommitAsync(level, cancellationToken));
+            var receipt = Commits.Judge(own.Id, await session.CommitAsync(level, cancellationToken));
             GoOnWith(await FindOwnAsync(own.Id, person) ?? own);
             return receipt;
         }
@@ -208,12 +208,12 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
         // Somebody else may have signed in, so this request goes on with a copy.
         if (moved.EndedFor >= sessions.Options.CookieGrace) throw new SessionEndedException(SessionEndReason.Moved);
         var copy = sessions.Manager.Create();
-        StandIn.Copy(session, copy, overwrites: true, commits);
+        StandIn.Copy(session, copy, overwrites: true, Commits);
         if (copy.IdleTimeout != session.IdleTimeout) copy.IdleTimeout = session.IdleTimeout;
         if (copy.AbsoluteTimeout != session.AbsoluteTimeout) copy.AbsoluteTimeout = session.AbsoluteTimeout;
         SignedInPerson.Note(copy, person);
-        request.UseInstead(copy);
-        return commits.Judge(copy.Id, await copy.CommitAsync(level, cancellationToken));
+        request.Current = copy;
+        return Commits.Judge(copy.Id, await copy.CommitAsync(level, cancellationToken));
     }
 
     // Follows the changes of an id to its living session, and returns that only if the user has signed in to it.
@@ -232,7 +232,7 @@ internal sealed class IdChange(RequestSession request, RequestCommits commits, W
     private void GoOnWith(IReplicatedSession session)
     {
         session.Touch();
-        request.UseInstead(session);
+        request.Current = session;
         Binding = Binding.Followed();
     }
 

@@ -2,26 +2,31 @@ using Akka.Sessions.Web.Values;
 
 namespace Akka.Sessions.Web.Requests;
 
-/// <summary>The request's session as ASP.NET Core defines it. The middleware has looked it up already.</summary>
-internal sealed class RequestAttributes(RequestSession request, WebSessions sessions)
-    : SessionAttributes(sessions.Serializer, sessions.IsAbsent)
+/// <summary>The request's session or one of its scopes as an <c>ISession</c>. The middleware has looked the session up already.</summary>
+internal sealed class RequestAttributes(RequestSession request, string? scope) : SessionAttributes(request.Values, scope)
 {
     public override bool MayChange => !request.IsReadOnly;
 
     public override bool IsAvailable => request.Former != FormerSession.Unanswered;
 
-    /// <summary>A one-way hash of the id, because applications log it.</summary>
     public override string Id => request.CurrentOrNew().Id.ToString();
 
-    protected override IEnumerable<string> Names => request.Current?.Names ?? [];
+    public override IReplicatedSession? Found => request.Current;
 
-    public override bool TryRead(string name, out ReadOnlyMemory<byte> value)
+    public override bool TryRead(string name, out ReadOnlyMemory<byte> value) =>
+        base.TryRead(name, out value) && request.Guard?.Hides(Scope, name) is not true;
+
+    public override void Write(string name, byte[]? value)
     {
-        value = default;
-        return request.Current is { } session && session.TryGetValue(name, out value);
-    }
+        if (request.Guard is { } guard)
+        {
+            guard.Write(Scope, name, value, base.TryRead(name, out var stored) ? stored.ToArray() : null);
+            return;
+        }
 
-    public override void Write(string name, byte[] value) => request.ForWriting().Set(name, value);
+        if (value is not null) request.ForWriting("an attribute");
+        base.Write(name, value);
+    }
 
     /// <summary>Does nothing, unless a member did not answer when the request came. Then it looks for the session again.</summary>
     /// <exception cref="TimeoutException">Again, a member that may have the session did not answer.</exception>
@@ -30,7 +35,7 @@ internal sealed class RequestAttributes(RequestSession request, WebSessions sess
     {
         cancellationToken.ThrowIfCancellationRequested();
         // A session that was only asked for its id or its times has nothing that could be lost.
-        if (IsAvailable || request.Current is { IsNew: false } or { HasChanges: true }) return;
+        if (IsAvailable || request.Id is not null) return;
         await request.Search.RunAsync(cancellationToken);
         if (!IsAvailable)
             throw new TimeoutException("A node that may hold the session did not answer; ISession.IsAvailable is false.");
@@ -40,13 +45,4 @@ internal sealed class RequestAttributes(RequestSession request, WebSessions sess
     /// <exception cref="MissedCommitException">The level was missed, and the policy is not <see
     /// cref="MissedCommitPolicy.Log"/>.</exception>
     public override Task CommitAsync(CancellationToken cancellationToken = default) => request.CommitOrThrowAsync(cancellationToken);
-
-    protected override void RemoveAttribute(string name) => request.Current?.Remove(name);
-
-    // Also clears the scopes, which are parts of the session.
-    protected override void ClearAttributes()
-    {
-        request.Current?.Clear();
-        request.Values.ForgetAll();
-    }
 }

@@ -1,13 +1,19 @@
+using Akka.Sessions.Web.Values;
+
 namespace Akka.Sessions.Web.Requests;
 
 /// <summary>The commits of one request: the result of the last one, and the first miss, which the policy has to handle.</summary>
-internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy policy)
+internal sealed class RequestCommits(WebSessions sessions)
 {
     private bool _hasThrownOfStop;
+
+    /// <summary>What a miss does to the response.</summary>
+    public MissedCommitPolicy Policy { get; set; } = sessions.Options.OnMissedCommit;
 
     /// <summary>The receipt of the latest commit, which covers the earlier ones.</summary>
     public CommitReceipt? LastReceipt { get; private set; }
 
+    /// <summary>The first miss that the application has not been told about.</summary>
     public MissedCommitException? Missed { get; private set; }
 
     public static CommitReceipt Nothing(CommitLevel? level) => new(level ?? CommitLevel.None, IsSatisfied: true, [], [], Token: null);
@@ -29,67 +35,37 @@ internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy po
             Judge(session.Id, await session.CommitAsync(level, cancellationToken));
             return null;
         }
-        catch (SessionEndedException ended)
+        catch (Exception refused)
+            when (refused is SessionEndedException or SessionsStoppedException or SessionLimitException or TooManySessionsException
+                || (refused is SessionUnansweredException && Policy is not MissedCommitPolicy.Log))
         {
-            sessions.Log.ChangesDropped(session.Id.ToString(), ended.Reason);
-            return Miss(ended);
-        }
-        catch (SessionsStoppedException stopped)
-        {
-            sessions.Log.NodeStopped(session.Id.ToString());
-            Miss(stopped);
-            if (policy is not MissedCommitPolicy.Log || _hasThrownOfStop) return null;
-            _hasThrownOfStop = true;
-            throw;
-        }
-        catch (SessionUnansweredException unanswered) when (policy is not MissedCommitPolicy.Log)
-        {
-            sessions.Log.NotWritten(session.Id.ToString(), unanswered.Message);
-            return Miss(unanswered);
-        }
-        catch (SessionLimitException over)
-        {
-            GiveUpAll(session, over);
-            return null;
-        }
-        catch (TooManySessionsException full)
-        {
-            // The node itself logs that its memory is full, and only once: such requests come in thousands.
-            if (!full.IsForMemory) sessions.Log.SessionRefused(full.Message);
-            return Miss(full);
+            GiveUp(session, refused);
+            var isSilentLoss = refused is SessionsStoppedException && Policy is MissedCommitPolicy.Log;
+            if (isSilentLoss && !Interlocked.Exchange(ref _hasThrownOfStop, true)) throw;
+            return refused is SessionsStoppedException or SessionLimitException ? null : refused;
         }
     }
 
     /// <summary>Notes a receipt. If the commit missed its level, the policy decides.</summary>
     public CommitReceipt Judge(SessionId id, CommitReceipt receipt)
     {
-        if (!Note(id, receipt).IsSatisfied)
-            Missed ??= new(
-                $"The session did not reach commit level {receipt.Level}: {receipt.Missing.Count} nodes do not have it yet.",
-                receipt,
-                null);
-        return receipt;
+        if (Note(id, receipt).IsSatisfied) return receipt;
+        return Miss($"The session did not reach commit level {receipt.Level}: {receipt.Missing.Count} nodes do not have it yet.", receipt);
     }
 
-    /// <summary>Gives up the changes of a session that may not be stored.</summary>
-    public void Drop(IReplicatedSession session, SessionEndReason reason)
-    {
-        sessions.Log.ChangesDropped(session.Id.ToString(), reason);
-        Miss(new SessionEndedException(reason));
-    }
-
-    /// <summary>Gives up values that were changed in place and cannot be stored. The rest of the session is committed.</summary>
+    /// <summary>Logs that the changes of a session are lost, and lets the policy decide.</summary>
     public void GiveUp(IReplicatedSession session, Exception reason)
     {
-        sessions.Log.ValueGivenUp(session.Id.ToString(), reason.Message);
+        sessions.Log.ChangesRefused(session.Id.ToString(), reason);
         Miss(reason);
     }
 
-    /// <summary>Logs changes that would have made the session too big, and were dropped.</summary>
-    public void GiveUpAll(IReplicatedSession session, SessionLimitException over)
+    /// <summary>Writes the values that were changed in place. Those that cannot be stored are given up, and the rest is kept.</summary>
+    public void WriteValues(IReplicatedSession session, TypedValues values)
     {
-        sessions.Log.ChangesOverLimit(session.Id.ToString(), over.Message);
-        Miss(over);
+        if (values.WriteChanged(givesUp: true) is not { } refused) return;
+        sessions.Log.ValueGivenUp(session.Id.ToString(), refused.Message);
+        Miss(refused);
     }
 
     /// <summary>Notes that the session which the request names was neither ended nor given another id, since it was not found.</summary>
@@ -97,9 +73,22 @@ internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy po
     {
         sessions.Meter.CommitMissed();
         sessions.Log.SessionUnreached(former);
-        receipt = receipt with { IsSatisfied = false };
-        Missed ??= new($"The request's session was not found ({former}), so it was neither ended nor given another id.", receipt, null);
+        var message = $"The request's session was not found ({former}), so it was neither ended nor given another id.";
+        return Miss(message, receipt with { IsSatisfied = false });
+    }
+
+    /// <summary>Lets the policy decide about a missed level that is logged and counted already.</summary>
+    public CommitReceipt Miss(string message, CommitReceipt receipt)
+    {
+        Missed ??= new(message, receipt, inner: null);
         return receipt;
+    }
+
+    public Exception Miss(Exception reason)
+    {
+        sessions.Meter.CommitMissed();
+        Missed ??= new($"The session could not be committed. {reason.Message}", receipt: null, reason);
+        return reason;
     }
 
     private CommitReceipt Note(SessionId id, CommitReceipt receipt)
@@ -110,12 +99,5 @@ internal sealed class RequestCommits(WebSessions sessions, MissedCommitPolicy po
         sessions.Log.CommitMissed(
             id.ToString(), receipt.Level, receipt.Applied.Count, receipt.Missing.Count, string.Join(", ", receipt.Missing));
         return receipt;
-    }
-
-    public Exception Miss(Exception reason)
-    {
-        sessions.Meter.CommitMissed();
-        Missed ??= new($"The session could not be committed. {reason.Message}", receipt: null, reason);
-        return reason;
     }
 }

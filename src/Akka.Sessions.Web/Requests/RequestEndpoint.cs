@@ -11,9 +11,15 @@ namespace Akka.Sessions.Web.Requests;
 /// </summary>
 internal sealed class RequestEndpoint(HttpContext context, WebSessions sessions)
 {
-    private Endpoint? _endpoint = context.GetEndpoint();
+    private Endpoint? _endpoint;
 
-    public SessionPolicy Policy { get; private set; } = sessions.PolicyOf(context);
+    public SessionPolicy Policy { get; private set; }
+
+    /// <summary>Takes the writes of a read-only endpoint; <see langword="null"/> for other endpoints.</summary>
+    public ReadOnlyGuard? Guard { get; private set; }
+
+    /// <summary>False if the request could only read. Then it commits nothing, not even what an earlier request has left to be sent.</summary>
+    public bool MayHaveWritten { get; private set; }
 
     /// <summary>Whether an error page runs, and its policy has not been read yet.</summary>
     public bool IsOutdated => context.GetEndpoint() != _endpoint && (_endpoint is not null || IsErrorPage);
@@ -21,43 +27,38 @@ internal sealed class RequestEndpoint(HttpContext context, WebSessions sessions)
     private bool IsErrorPage =>
         context.Features.Get<IExceptionHandlerFeature>() is not null || context.Features.Get<IStatusCodeReExecuteFeature>() is not null;
 
-    public void Update()
+    public void Choose()
     {
-        _endpoint = context.GetEndpoint();
-        // A request that has waited for its turn keeps it to the end. An error page does not start to wait.
+        (_endpoint, Policy) = (context.GetEndpoint(), sessions.PolicyOf(context));
+        Guard = Policy.IsReadOnly ? Guard ?? new(sessions.TempDataUnchanged) : null;
+        MayHaveWritten |= !Policy.IsReadOnly;
+    }
+
+    /// <summary>A request that has waited for its turn keeps it to the end. An error page does not start to wait.</summary>
+    public void ChooseErrorPage()
+    {
         var isExclusive = Policy.IsExclusive;
-        var policy = sessions.PolicyOf(context);
-        Policy = policy with { IsExclusive = isExclusive, IsReplicated = isExclusive || policy.IsReplicated };
+        Choose();
+        Policy = Policy with { IsExclusive = isExclusive, IsReplicated = isExclusive || Policy.IsReplicated };
     }
 
     /// <summary>Called where the endpoint begins to use the session.</summary>
     /// <exception cref="InvalidOperationException">The endpoint relies on being served alone, but was chosen too late for that.</exception>
     public void ThrowIfNotAlone()
     {
-        if (FindLate() is not { } late || !IsExclusive(late)) return;
+        if (FindLate() is not { } late || late.Metadata.GetMetadata<ExclusiveSessionAttribute>() is null) return;
         throw new InvalidOperationException(
             $"The endpoint {late.DisplayName} is marked ExclusiveSession, but was chosen after app.UseAkkaSessions(), "
             + "so other requests of its session run at the same time. Call app.UseRouting() before app.UseAkkaSessions().");
     }
 
-    /// <summary>Called when the endpoint has run, since it may not have used the session.</summary>
-    public void LogIfLate() => FindLate();
-
-    // Finds and logs, once, an endpoint that says something about its session and was chosen too late.
-    private Endpoint? FindLate()
+    /// <summary>Finds and logs, once, an endpoint that says something about its session and was chosen too late.</summary>
+    public Endpoint? FindLate()
     {
         if (_endpoint is not null || context.GetEndpoint() is not { } endpoint) return null;
         _endpoint = endpoint;
-        var metadata = endpoint.Metadata;
-        var isHeeded = !IsExclusive(endpoint)
-            && metadata.GetMetadata<ReadOnlySessionAttribute>() is null
-            && metadata.GetMetadata<UnreplicatedSessionAttribute>() is null
-            && metadata.GetMetadata<SessionCommitLevelAttribute>() is null
-            && metadata.GetMetadata<WithoutSessionAttribute>() is null;
-        if (isHeeded) return null;
-        sessions.EndpointUnheard(endpoint);
+        if (!endpoint.Metadata.Any(SessionPolicy.IsAttribute)) return null;
+        if (sessions.IsFirstTime(nameof(Log.EndpointUnheard))) sessions.Log.EndpointUnheard(endpoint.DisplayName ?? "(without a name)");
         return endpoint;
     }
-
-    private static bool IsExclusive(Endpoint endpoint) => endpoint.Metadata.GetMetadata<ExclusiveSessionAttribute>() is not null;
 }

@@ -1,6 +1,7 @@
 using Akka.Sessions.Web.Binding;
 using Akka.Sessions.Web.Cookies;
 using Akka.Sessions.Web.Endpoints;
+using Akka.Sessions.Web.Values;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -12,11 +13,12 @@ namespace Akka.Sessions.Web.Requests;
 /// </summary>
 internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeature
 {
+    public const string TooLateToBegin = "A session cannot be established: the response has started, so its cookie can no longer be sent.";
+
     private readonly HttpContext _context;
     private readonly WebSessions _sessions;
-    private readonly RequestCommits _commits;
-    private readonly SessionInUse _current = new(isRunning: false);
-    private RequestEndpoint _endpoint;
+    private readonly SessionInUse _current;
+    private readonly RequestEndpoint _endpoint;
 
     // The header was sent, or the request is over. The server may use its context for another request.
     private bool _isClosed;
@@ -27,10 +29,12 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         _endpoint = new(context, sessions);
         Carried = sessions.Cookies.Read(context);
         Binding = Carried.Unsought;
-        _commits = new(sessions, OnMissedCommit);
-        Values = new(this, sessions);
-        Session = Values.Whole;
-        CommitLevel = _endpoint.Policy.Level;
+        Commits = new(sessions);
+        Values = sessions.NewValues();
+        _current = new(Values, isRunning: false);
+        Session = new RequestAttributes(this, scope: null);
+        ChooseEndpoint();
+        Commits.Policy = OnMissedCommit;
         if (Carried.RefusedLength is { } length) sessions.CookieRefused(length, Former);
     }
 
@@ -49,15 +53,13 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     public IReplicatedSession? Current
     {
         get => _current.Session;
-        private set
-        {
-            if (Current is not null && Current != value) Values.ForgetAll();
-            _current.Session = value;
-        }
+        set => _current.Session = value;
     }
 
     /// <summary>The objects that the application has obtained or set.</summary>
-    public ValuesOfRequest Values { get; }
+    public TypedValues Values { get; }
+
+    public RequestCommits Commits { get; }
 
     public CookiesOfRequest Carried { get; }
 
@@ -75,6 +77,8 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
 
     public bool IsReadOnly => _endpoint.Policy.IsReadOnly;
 
+    public ReadOnlyGuard? Guard => _endpoint.Guard;
+
     public SessionId? Id => Current is { } session && (!session.IsNew || session.HasChanges) ? session.Id : null;
 
     public bool IsNew => Current is null or { IsNew: true };
@@ -86,26 +90,23 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     public TimeSpan IdleTimeout
     {
         get => CurrentOrNew().IdleTimeout;
-        set => ForWriting().IdleTimeout = value;
+        set => ForWriting("its idle timeout").IdleTimeout = value;
     }
 
     public TimeSpan AbsoluteTimeout
     {
         get => CurrentOrNew().AbsoluteTimeout;
-        set => ForWriting().AbsoluteTimeout = value;
+        set => ForWriting("its absolute timeout").AbsoluteTimeout = value;
     }
 
     public string? Principal
     {
         get => Current?.Principal;
-        set => ForWriting().Principal = value;
+        set => ForWriting("its principal").Principal = value;
     }
 
     /// <summary>Whether the request must be served alone. Without a cookie there is no other request to wait for.</summary>
     public bool NeedsLease => _endpoint.Policy.IsExclusive && Binding.Chosen.Id is not null;
-
-    /// <summary>The first missed commit of this request that its application has not been told about.</summary>
-    public MissedCommitException? Missed => _commits.Missed;
 
     /// <summary>What a missed commit does to the answer. Exclusive changes and those without a cookie must not be lost.</summary>
     public MissedCommitPolicy OnMissedCommit =>
@@ -114,27 +115,20 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
             : _sessions.Options.OnMissedCommit;
 
     /// <summary>The latest commit, which covers the earlier ones.</summary>
-    public CommitReceipt? LastCommit => _commits.LastReceipt;
+    public CommitReceipt? LastCommit => Commits.LastReceipt;
 
     public SessionSearch Search => new(this, _sessions);
 
-    public IdChange IdChange => new(this, _commits, _sessions);
+    public IdChange IdChange => new(this, _sessions);
 
-    public void Miss(Exception reason) => _commits.Miss(reason);
+    public ISession Scope(string name) => new RequestAttributes(this, name ?? throw new ArgumentNullException(nameof(name)));
 
-    public ISession Scope(string name) => Values.Scope(name);
-
-    /// <summary>Reads the endpoint's attributes, if a sign-in has used the session before the request reached the middleware.</summary>
-    public RequestSession Enter()
+    /// <summary>Reads the endpoint's attributes. The middleware does so again if a sign-in has used the session before routing.</summary>
+    public void ChooseEndpoint()
     {
-        _endpoint = new(_context, _sessions);
+        _endpoint.Choose();
         CommitLevel = _endpoint.Policy.Level;
-        return this;
     }
-
-    /// <summary>Takes another session, or an empty one, in place of the current one.</summary>
-    public void UseInstead(IReplicatedSession? session) =>
-        Current = IsReadOnly && session is not null ? new ReadOnlySession(session, _sessions.TempDataUnchanged) : session;
 
     /// <summary>Goes on with an empty session, since the current one takes no more commits.</summary>
     public void Lose(Exception reason)
@@ -144,15 +138,12 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     }
 
     /// <summary>For callers that read; a session that is never written to is never stored.</summary>
-    public IReplicatedSession CurrentOrNew()
-    {
-        if (Current is null) UseInstead(_sessions.Manager.Create());
-        return Current!;
-    }
+    public IReplicatedSession CurrentOrNew() => Current ??= _sessions.Manager.Create();
 
-    public IReplicatedSession ForWriting()
+    public IReplicatedSession ForWriting(string what)
     {
-        if (IsNew) ThrowIfStarted("A session cannot be established: the response has started, so its cookie can no longer be sent.");
+        if (IsReadOnly) throw ReadOnlyGuard.Refusal($"{what} was not set");
+        if (IsNew) ThrowIfStarted(TooLateToBegin);
         return CurrentOrNew();
     }
 
@@ -168,35 +159,27 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         _endpoint.ThrowIfNotAlone();
     }
 
-    public void LogLateEndpoint() => _endpoint.LogIfLate();
+    public void LogLateEndpoint() => _endpoint.FindLate();
 
     /// <summary>Follows what an error page, which runs for the same request, says about the session.</summary>
     public void UpdatePolicy()
     {
         var former = _endpoint.Policy;
-        _endpoint.Update();
+        // What was changed before the error page is still committed.
+        WriteValues();
+        _endpoint.ChooseErrorPage();
         if (CommitLevel == former.Level) CommitLevel = _endpoint.Policy.Level;
-        if (Current is not { } session || IsReadOnly == former.IsReadOnly) return;
-        if (IsReadOnly)
-        {
-            // What was changed before the error page is still committed.
-            WriteValues();
-            Current = new ReadOnlySession(session, _sessions.TempDataUnchanged, hasChanges: session.HasChanges);
-        }
-        else
-        {
-            Current = ReadOnlySession.Unguarded(session);
-        }
+        if (IsReadOnly != former.IsReadOnly) Values.ForgetAll();
     }
 
     /// <summary>Writes the objects that were changed in place. What cannot be stored is logged and given up.</summary>
     public void WriteValues()
     {
-        if (Current is { } session && Values.WriteOrGiveUp() is { } refused) _commits.GiveUp(session, refused);
+        if (Current is { } session) Commits.WriteValues(session, Values);
     }
 
     /// <summary>
-    /// Commits what has changed since the last commit. A miss is kept in <see cref="Missed"/>; what can never be committed is dropped.
+    /// Commits what has changed since the last commit. A miss is kept in <see cref="Commits"/>; what can never be committed is dropped.
     /// </summary>
     /// <exception cref="SessionsStoppedException">
     /// By policy <see cref="MissedCommitPolicy.Log"/>, once: this node has left the cluster.
@@ -204,13 +187,13 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     public async ValueTask CommitChangesAsync(CancellationToken cancellationToken = default)
     {
         WriteValues();
-        if (Current is not { HasChanges: true } session) return;
+        if (!_endpoint.MayHaveWritten || Current is not { HasChanges: true } session) return;
         // Middleware may set the same value at each request, and its token would keep every response out of caches. With other methods
         // an equal value is the user's choice, and must win over an earlier concurrent write.
         if (!_isClosed && _context.Request.Method is "GET" or "HEAD") session.DropUnchanged();
         if (!session.HasChanges || !MayBeKept(session)) return;
-        if (!_endpoint.Policy.IsReplicated && session.TryDefer()) return;
-        if (await _commits.TryCommitAsync(session, LevelOf(CommitLevel), cancellationToken) is { } over) Lose(over);
+        if (_endpoint.Policy is { IsReplicated: false, IsReadOnly: false } && session.TryDefer()) return;
+        if (await Commits.TryCommitAsync(session, LevelOf(CommitLevel), cancellationToken) is { } over) Lose(over);
     }
 
     /// <summary>
@@ -225,7 +208,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         }
         catch (Exception exception)
         {
-            _sessions.Log.LateCommitFailed(Values.Whole.Id, exception);
+            _sessions.Log.LateCommitFailed($"{Current?.Id}", exception);
         }
     }
 
@@ -234,18 +217,18 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     {
         Values.WriteChanged();
         await CommitChangesAsync(cancellationToken);
-        if (OnMissedCommit is not MissedCommitPolicy.Log && Missed is { } missed) throw missed;
+        if (OnMissedCommit is not MissedCommitPolicy.Log && Commits.Missed is { } missed) throw missed;
     }
 
     public async ValueTask<CommitReceipt> CommitAsync(CommitLevel? level = null, CancellationToken cancellationToken = default)
     {
         level = LevelOf(level ?? CommitLevel);
-        if (Current is not { } session) return RequestCommits.Nothing(level);
+        if (!_endpoint.MayHaveWritten || Current is not { } session) return RequestCommits.Nothing(level);
         try
         {
             if (!MayBeKept(session)) return RequestCommits.Nothing(level) with { IsSatisfied = false };
             Values.WriteChanged();
-            return await _commits.CommitAsync(session, level, cancellationToken);
+            return await Commits.CommitAsync(session, level, cancellationToken);
         }
         catch (Exception over) when (over is SessionEndedException or TooManySessionsException)
         {
@@ -284,7 +267,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         if (_isClosed || !_sessions.Cookies.MayBeSent(_context)) return false;
         if (!Binding.MayBegin)
         {
-            Lose(_commits.Miss(new SessionUnansweredException()));
+            Lose(Commits.Miss(new SessionUnansweredException()));
             return false;
         }
 

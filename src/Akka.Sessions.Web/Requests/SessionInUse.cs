@@ -1,7 +1,9 @@
+using Akka.Sessions.Web.Values;
+
 namespace Akka.Sessions.Web.Requests;
 
 /// <summary>The session that a request has, if any. It is in use while the request runs; only then does its idle time begin.</summary>
-internal sealed class SessionInUse(bool isRunning)
+internal sealed class SessionInUse(TypedValues values, bool isRunning)
 {
     private bool _isRunning = isRunning;
     private IDisposable? _use;
@@ -12,6 +14,7 @@ internal sealed class SessionInUse(bool isRunning)
         set
         {
             if (field == value) return;
+            if (field is not null) values.ForgetAll();
             field = value;
             _use?.Dispose();
             _use = _isRunning ? value?.Use() : null;

@@ -29,7 +29,7 @@ internal readonly struct SessionSearch(RequestSession request, WebSessions sessi
     }
 
     private async ValueTask RefreshAsync(CancellationToken cancellationToken) =>
-        request.UseInstead((await sessions.Manager.FindAsync(request.Current!.Id, tokens: null, cancellationToken)).Session);
+        request.Current = (await sessions.Manager.FindAsync(request.Current!.Id, tokens: null, cancellationToken)).Session;
 
     private async ValueTask FindAsync(CancellationToken cancellationToken)
     {
@@ -55,7 +55,7 @@ internal readonly struct SessionSearch(RequestSession request, WebSessions sessi
         }
 
         (request.Binding, request.Next) = (request.Binding.Found(cookie, next), beside.Session);
-        request.UseInstead(lookup.Session ?? beside.Session);
+        request.Current = lookup.Session ?? beside.Session;
         if (request.Former is FormerSession.Unanswered) sessions.Log.LookupUnanswered();
     }
 }

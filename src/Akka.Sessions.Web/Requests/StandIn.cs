@@ -59,7 +59,7 @@ internal static class StandIn
         }
         catch (SessionLimitException over)
         {
-            commits.GiveUpAll(from, over);
+            commits.GiveUp(from, over);
         }
     }
 

@@ -3,6 +3,7 @@ using Akka.Sessions.Node;
 using Akka.Sessions.Web.Cookies;
 using Akka.Sessions.Web.Endpoints;
 using Akka.Sessions.Web.Health;
+using Akka.Sessions.Web.Values;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -25,10 +26,7 @@ internal sealed class WebSessions(
 {
     private readonly PathPatterns _readOnly = new(options.Value.ReadOnlyPaths);
     private readonly PathPatterns _unreplicated = new(options.Value.UnreplicatedPaths);
-    private readonly ConcurrentDictionary<Type, bool> _unreadable = new();
-    private bool _hasWarned;
-    private bool _hasWarnedOfOrder;
-    private bool _hasWarnedOfTempData;
+    private readonly ConcurrentDictionary<object, bool> _logged = new();
 
     public ISessionManager Manager => manager;
 
@@ -39,46 +37,39 @@ internal sealed class WebSessions(
 
     public SessionCookies Cookies { get; } = new(options.Value, protection, clock);
 
-    public ISessionValueSerializer Serializer => serializer;
-
     public WebMeter Meter => meter;
 
     public LoneNodes LoneNodes => loneNodes;
 
     public ILogger Log => field ??= repeated.Counting(log, Web.Log.OfEveryRequest);
 
-    /// <summary>
-    /// Whether a value that could not be read counts as absent. If no value of its type can ever be read, the application is wrong and not
-    /// the session, so the error stays.
-    /// </summary>
-    public Func<SessionValueException, bool> IsAbsent => field ??= CountsAsAbsent;
+    public TypedValues NewValues() => new(serializer, CountsAsAbsent);
 
     /// <summary>Logs quietly, since anyone can send anything. But if nodes don't share their keys, that must show once.</summary>
     public void CookieRefused(int length, FormerSession former)
     {
         meter.CookieRefused();
         if (former is FormerSession.Malformed) log.CookieRefused(length);
-        else if (Interlocked.Exchange(ref _hasWarned, true)) log.CookieNotUnprotectedAgain(length);
-        else log.CookieNotUnprotected();
+        else if (IsFirstTime(nameof(Web.Log.CookieNotUnprotected))) log.CookieNotUnprotected();
+        else log.CookieNotUnprotectedAgain(length);
     }
 
-    public void EndpointUnheard(Endpoint endpoint)
-    {
-        if (!Interlocked.Exchange(ref _hasWarnedOfOrder, true)) log.EndpointUnheard(endpoint.DisplayName ?? "(without a name)");
-    }
+    /// <summary>Returns true once for each subject, for a line that is logged only once.</summary>
+    public bool IsFirstTime(object subject) => _logged.TryAdd(subject, true);
 
     public void TempDataUnchanged()
     {
-        if (!Interlocked.Exchange(ref _hasWarnedOfTempData, true)) log.TempDataUnchanged();
+        if (IsFirstTime(nameof(TempDataUnchanged))) log.TempDataUnchanged();
     }
 
     public SessionPolicy PolicyOf(HttpContext context) => SessionPolicy.Of(context, _readOnly, _unreplicated);
 
+    // If no value of a type can ever be read, the application is wrong and not the session, so the error stays.
     private bool CountsAsAbsent(SessionValueException unreadable)
     {
         if (!Options.IgnoreUnreadableValues || !unreadable.IsOfValue) return false;
         meter.ValueUnreadable();
-        if (_unreadable.TryAdd(unreadable.ValueType, true)) log.ValueUnreadable(unreadable.Message, unreadable.ValueType);
+        if (IsFirstTime(unreadable.ValueType)) log.ValueUnreadable(unreadable.Message, unreadable.ValueType);
         else log.ValueUnreadableAgain(unreadable.Message);
         return true;
     }

@@ -17,8 +17,6 @@ internal sealed class SessionTicketStore(
     WebSessions sessions, WebSideMarker marker, TimeProvider clock, IOptions<AkkaSessionTicketsOptions> options)
     : ITicketStore
 {
-    private bool _hasWarnedOfClocks;
-
     private StoredTickets Stored => field ??= new(sessions, clock, options.Value);
 
     public Task<string> StoreAsync(AuthenticationTicket ticket) => StoreAsync(ticket, CancellationToken.None);
@@ -71,8 +69,7 @@ internal sealed class SessionTicketStore(
     /// <summary>Cookie authentication also calls this for a sign-in if somebody is signed in already, or was until this request.</summary>
     public async Task RenewAsync(string key, AuthenticationTicket ticket, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        var tickets = TicketsOfRequest.Of(httpContext);
-        var (noted, cause) = (tickets[key], tickets.Cause);
+        var (noted, cause) = (TicketsOfRequest.Of(httpContext)[key], SignInService.Cause);
         var former = await Stored.FindAsync(noted.Key, cancellationToken);
         // If the application's own authentication service hides sign-ins from us, other claims may mean one.
         if (!marker.SeesSignIns && former is not null && TicketContent.Read(former)?.Principal.HasSameClaimsAs(ticket.Principal) != true)
@@ -106,9 +103,8 @@ internal sealed class SessionTicketStore(
 
     public async Task RemoveAsync(string key, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        var tickets = TicketsOfRequest.Of(httpContext);
-        var noted = tickets[key];
-        var session = tickets.Cause is TicketCause.SignOut ? await Stored.FindAsync(noted.Key, cancellationToken) : null;
+        var noted = TicketsOfRequest.Of(httpContext)[key];
+        var session = SignInService.Cause is TicketCause.SignOut ? await Stored.FindAsync(noted.Key, cancellationToken) : null;
         (noted.End, noted.Key) = (await Stored.EndAsync(noted.Key, cancellationToken), null);
         // The response with a follower's cookie may reach the browser after this one.
         foreach (var follower in TicketContent.FollowersOf(session)) await Stored.EndAsync(follower, cancellationToken);
@@ -121,7 +117,7 @@ internal sealed class SessionTicketStore(
         if (noted.Key is not null) (noted.End, noted.Key) = (await Stored.EndAsync(noted.Key, CancellationToken.None), null);
         if (noted.End is not { IsSatisfied: false } end || sessions.Options.OnMissedCommit is MissedCommitPolicy.Log) return;
         // Only the middleware can refuse the response. Elsewhere the miss is just logged.
-        (context.Features.Get<ISessionFeature>() as RequestSession)?.Miss(new TimeoutException($"The sign-out missed level {end.Level}."));
+        (context.Features.Get<ISessionFeature>() as RequestSession)?.Commits.Miss(new TimeoutException($"The sign-out missed level {end.Level}."));
     }
 
     private static FormerTicket StateOf(IReplicatedSession? session) =>
@@ -182,7 +178,7 @@ internal sealed class SessionTicketStore(
             return null;
         }
 
-        if (stored.IsOfOtherClock(now, out var difference) && !Interlocked.Exchange(ref _hasWarnedOfClocks, true))
+        if (stored.IsOfOtherClock(now, out var difference) && sessions.IsFirstTime(nameof(Log.TicketOfOtherClock)))
             sessions.Log.TicketOfOtherClock(difference);
         stored.DueAt(now).WriteTo(ticket.Properties);
         return ticket;

@@ -18,6 +18,10 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
 {
     // The schemes whose tickets are being checked. There may be several, because one can forward to another.
     private static readonly AsyncLocal<string[]?> Checked = new();
+    private static readonly AsyncLocal<TicketCause> RunningCause = new();
+
+    /// <summary>Why cookie authentication calls the ticket store at this moment.</summary>
+    public static TicketCause Cause => RunningCause.Value;
 
     public async Task<AuthenticateResult> AuthenticateAsync(HttpContext context, string? scheme)
     {
@@ -45,7 +49,8 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
         try
         {
             if (session is not null) await ChangeIdAsync(context, session, usedScheme, SignedInPerson.Of(usedScheme, principal));
-            await WithCauseAsync(context, cause, () => inner.SignInAsync(context, scheme, principal, properties));
+            RunningCause.Value = cause;
+            await inner.SignInAsync(context, scheme, principal, properties);
         }
         catch
         {
@@ -56,26 +61,12 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
 
     public async Task SignOutAsync(HttpContext context, string? scheme, AuthenticationProperties? properties)
     {
-        await WithCauseAsync(context, TicketCause.SignOut, () => inner.SignOutAsync(context, scheme, properties));
+        RunningCause.Value = TicketCause.SignOut;
+        await inner.SignOutAsync(context, scheme, properties);
         if (context.RequestServices?.GetService<IAuthenticationSchemeProvider>() is not { } schemes) return;
         if (await (scheme is null ? schemes.GetDefaultSignOutSchemeAsync() : schemes.GetSchemeAsync(scheme)) is not { } used) return;
         if (!SignedInPerson.IsCookie(used)) (context.Features.Get<ISessionFeature>() as RequestSession)?.IdChange.SignOut();
         else if (context.RequestServices.GetService<SessionTicketStore>() is { } store) await store.ConfirmSignOutAsync(context, used.Name);
-    }
-
-    private static async Task WithCauseAsync(HttpContext context, TicketCause cause, Func<Task> call)
-    {
-        var tickets = TicketsOfRequest.Of(context);
-        // One call may cause another, if a scheme forwards it.
-        (var outer, tickets.Cause) = (tickets.Cause, cause);
-        try
-        {
-            await call();
-        }
-        finally
-        {
-            tickets.Cause = outer;
-        }
     }
 
     private static IAuthenticationSchemeProvider SchemesOf(HttpContext context) =>
@@ -92,7 +83,7 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
         context.RequestAborted.ThrowIfCancellationRequested();
         await session.IdChange.SignInAsync(person, IsFromOtherSite(context.Request));
         // Nobody is signed in by a request that fails anyway.
-        if (session.OnMissedCommit is not MissedCommitPolicy.Log && session.Missed is { } missed) throw missed;
+        if (session.OnMissedCommit is not MissedCommitPolicy.Log && session.Commits.Missed is { } missed) throw missed;
     }
 
     // Bearer tokens and OpenIddict use SignInAsync to issue tokens. That signs nobody in if the user is signed in already.

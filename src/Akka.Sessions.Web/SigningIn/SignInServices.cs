@@ -17,7 +17,7 @@ internal static class SignInServices
     {
         var present = services.LastOrDefault(service => service.ServiceType == typeof(IAuthenticationService) && !service.IsKeyedService);
         if (present is not null) services.Remove(present);
-        services.Add(present is null ? Usual() : Keyed(present));
+        services.Add(Keyed(present ?? Usual()));
         services.Add(ServiceDescriptor.Describe(
             typeof(IAuthenticationService),
             static provider => provider.GetKeyedService<object>(InnerKey) is IAuthenticationService inner ? Around(inner, provider) : null!,
@@ -63,12 +63,8 @@ internal static class SignInServices
     private static ServiceDescriptor Usual()
     {
         var usual = new ServiceCollection().AddAuthenticationCore().Last(service => service.ServiceType == typeof(IAuthenticationService));
-        return ServiceDescriptor.DescribeKeyed(
-            typeof(object),
-            InnerKey,
-            (provider, _) => provider.GetService<IAuthenticationSchemeProvider>() is null
-                ? null!
-                : ActivatorUtilities.CreateInstance(provider, usual.ImplementationType!),
-            ServiceLifetime.Scoped);
+        return ServiceDescriptor.Scoped<object>(provider => provider.GetService<IAuthenticationSchemeProvider>() is null
+            ? null!
+            : ActivatorUtilities.CreateInstance(provider, usual.ImplementationType!));
     }
 }

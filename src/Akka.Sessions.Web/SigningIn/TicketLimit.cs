@@ -14,22 +14,7 @@ internal static class TicketLimit
         CancellationToken cancellationToken)
     {
         if (options.MaxTicketsPerPrincipal is not { } most || newest.Principal is not { } principal) return 0;
-        var ended = 0;
-        // The newest ticket stays, even if it looks older because of another node's clock.
-        string?[] spared = [newest.Id.ToString(), former?.ToString()];
-        var others = (await TicketsOfAsync(manager, principal, cancellationToken)).Where(ticket => !spared.Contains(ticket.Hash));
-        foreach (var ticket in others.OrderByDescending(ticket => ticket.Created).Skip(most - 1))
-        {
-            if (await manager.EndAsync(ticket.Hash, options.CommitLevel, cancellationToken)) ended++;
-        }
-
-        return ended;
-    }
-
-    private static async Task<List<SessionDescription>> TicketsOfAsync(
-        ISessionManager manager, string principal, CancellationToken cancellationToken)
-    {
-        var tickets = new List<SessionDescription>();
+        List<SessionDescription> tickets = [];
         string? after = null;
         do
         {
@@ -39,6 +24,14 @@ internal static class TicketLimit
         }
         while (after is not null);
 
-        return tickets;
+        var ended = 0;
+        // The newest ticket stays, even if it looks older because of another node's clock.
+        var others = tickets.Where(ticket => ticket.Hash != newest.Id.ToString() && ticket.Hash != former?.ToString());
+        foreach (var ticket in others.OrderByDescending(ticket => ticket.Created).Skip(most - 1))
+        {
+            if (await manager.EndAsync(ticket.Hash, options.CommitLevel, cancellationToken)) ended++;
+        }
+
+        return ended;
     }
 }

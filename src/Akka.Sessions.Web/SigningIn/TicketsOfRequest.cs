@@ -1,4 +1,3 @@
-using Akka.Sessions.Web.Binding;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Sessions.Web.SigningIn;
@@ -10,9 +9,6 @@ namespace Akka.Sessions.Web.SigningIn;
 internal sealed class TicketsOfRequest
 {
     private readonly Dictionary<string, RequestTicket> _tickets = new(StringComparer.Ordinal);
-
-    /// <summary>Why cookie authentication calls the store at this moment.</summary>
-    public TicketCause Cause { get; set; }
 
     /// <summary>Returns the notes for the key that cookie authentication knows.</summary>
     public RequestTicket this[string key] => _tickets.TryGetValue(key, out var ticket) ? ticket : _tickets[key] = new() { Key = key };

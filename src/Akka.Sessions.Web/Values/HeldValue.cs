@@ -12,18 +12,14 @@ internal abstract class HeldValue(Type type)
 {
     public Type Type => type;
 
-    /// <summary>
-    /// Returns the value as bytes if they differ from those of the last time; <see langword="null"/> if it has not changed.
-    /// </summary>
-    public abstract byte[]? Changed(string name);
-
-    /// <summary>Called when the bytes from <see cref="Changed"/> are stored.</summary>
-    public abstract void Stored(byte[] bytes);
+    /// <summary>Writes the value to its attribute if its bytes differ from those of the last time.</summary>
+    public abstract void WriteIfChanged(string name);
 }
 
-internal sealed class HeldValue<T>(T value, ValueFormat<T> format) : HeldValue(typeof(T))
+internal sealed class HeldValue<T>(SessionAttributes attributes, T value, ValueFormat<T> format, byte[]? written) : HeldValue(typeof(T))
 {
-    private byte[]? _written;
+    // Null if changes in place are not noticed.
+    private byte[]? _written = written;
 
     /// <summary>
     /// Whether a request always gets the same object. Not if nobody can change the value in place or tell two apart: it is then read again.
@@ -37,14 +33,12 @@ internal sealed class HeldValue<T>(T value, ValueFormat<T> format) : HeldValue(t
 
     public T Value => value;
 
-    public void Watch(byte[] written) => _written = IsWatched ? written : null;
-
-    public override byte[]? Changed(string name)
+    public override void WriteIfChanged(string name)
     {
-        if (_written is null) return null;
+        if (_written is null) return;
         var bytes = format.Write(name, value);
-        return bytes.AsSpan().SequenceEqual(_written) || format.IsStateOf(value, _written) ? null : bytes;
+        if (bytes.AsSpan().SequenceEqual(_written) || format.IsStateOf(value, _written)) return;
+        attributes.Write(name, bytes);
+        _written = bytes;
     }
-
-    public override void Stored(byte[] bytes) => _written = bytes;
 }

@@ -13,10 +13,10 @@ internal static class PlainValues
 {
     private const byte Quote = (byte)'"';
 
-    private static readonly Text AsText = new();
-    private static readonly Bytes AsBytes = new();
-    private static readonly Number AsNumber = new();
-    private static readonly MaybeNumber AsMaybeNumber = new();
+    private static readonly Format<string> AsText = new(Encoding.UTF8.GetBytes, Encoding.UTF8.GetString);
+    private static readonly Format<byte[]> AsBytes = new(value => [.. value], bytes => bytes.ToArray());
+    private static readonly Format<int> AsNumber = new(BytesOf, BinaryPrimitives.ReadInt32BigEndian);
+    private static readonly Format<int?> AsMaybeNumber = new(value => BytesOf(value ?? 0), bytes => AsNumber.Read("", bytes));
 
     /// <summary>Returns the form of a value that was written there; <see langword="null"/> if it was written as JSON.</summary>
     public static ValueFormat<T>? FormatOf<T>(ReadOnlySpan<byte> bytes)
@@ -52,36 +52,12 @@ internal static class PlainValues
             && Encoding.UTF8.GetBytes(number.ToString(System.Globalization.CultureInfo.InvariantCulture)).AsSpan().SequenceEqual(bytes);
     }
 
-    private sealed class Text : ValueFormat<string>
+    private static byte[] BytesOf(int value) => [(byte)(value >> 24), (byte)(value >> 16), (byte)(value >> 8), (byte)value];
+
+    private sealed class Format<T>(Func<T, byte[]> write, Func<ReadOnlySpan<byte>, T> read) : ValueFormat<T>
     {
-        protected override byte[] Write(string value) => Encoding.UTF8.GetBytes(value);
+        protected override byte[] Write(T value) => write(value);
 
-        protected override string Read(ReadOnlySpan<byte> bytes) => Encoding.UTF8.GetString(bytes);
-    }
-
-    private sealed class Bytes : ValueFormat<byte[]>
-    {
-        protected override byte[] Write(byte[] value) => [.. value];
-
-        protected override byte[] Read(ReadOnlySpan<byte> bytes) => bytes.ToArray();
-    }
-
-    private sealed class Number : ValueFormat<int>
-    {
-        protected override byte[] Write(int value)
-        {
-            var bytes = new byte[sizeof(int)];
-            BinaryPrimitives.WriteInt32BigEndian(bytes, value);
-            return bytes;
-        }
-
-        protected override int Read(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt32BigEndian(bytes);
-    }
-
-    private sealed class MaybeNumber : ValueFormat<int?>
-    {
-        protected override byte[] Write(int? value) => AsNumber.Write("", value.GetValueOrDefault());
-
-        protected override int? Read(ReadOnlySpan<byte> bytes) => AsNumber.Read("", bytes);
+        protected override T Read(ReadOnlySpan<byte> bytes) => read(bytes);
     }
 }

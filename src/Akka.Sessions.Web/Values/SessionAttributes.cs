@@ -4,23 +4,22 @@ using Microsoft.AspNetCore.Http;
 namespace Akka.Sessions.Web.Values;
 
 /// <summary>
-/// A session as ASP.NET Core defines it, with typed values in addition to the bytes: when bytes are written, the typed value is dropped.
-/// Everything but <see cref="LoadAsync"/> and <see cref="CommitAsync"/> works on this node's memory.
+/// A session or one of its scopes as ASP.NET Core defines a session, with typed values in addition to the bytes. When bytes are written,
+/// the typed value is dropped. Everything but <see cref="LoadAsync"/> and <see cref="CommitAsync"/> works on this node's memory.
 /// </summary>
-internal abstract class SessionAttributes : ISession
+internal abstract class SessionAttributes(TypedValues values, string? scope = null) : ISession
 {
-    /// <param name="serializer">Converts typed values.</param>
-    /// <param name="isAbsent">Returns whether a typed value that could not be read counts as absent.</param>
-    protected SessionAttributes(ISessionValueSerializer serializer, Func<SessionValueException, bool> isAbsent) =>
-        Values = new(this, serializer, isAbsent);
+    public TypedValues Values => values;
 
-    public TypedValues Values { get; }
+    /// <summary>The name of the scope; <see langword="null"/> for the session itself.</summary>
+    public string? Scope => scope;
 
     /// <summary>Whether to notice values that are changed in place.</summary>
-    public abstract bool MayChange { get; }
+    public virtual bool MayChange => true;
 
     public abstract bool IsAvailable { get; }
 
+    /// <summary>A one-way hash of the id, because applications log it.</summary>
     public abstract string Id { get; }
 
     /// <summary>The names when somebody begins to go through them. The session may be changed meanwhile.</summary>
@@ -28,17 +27,28 @@ internal abstract class SessionAttributes : ISession
     {
         get
         {
-            foreach (var name in Names.ToArray()) yield return name;
+            foreach (var name in (scope is null ? Found?.Names : Found?.Scope(scope).Names)?.ToArray() ?? []) yield return name;
         }
     }
 
-    protected abstract IEnumerable<string> Names { get; }
+    /// <summary>The session that was found or begun, if any.</summary>
+    public abstract IReplicatedSession? Found { get; }
 
     /// <summary>The bytes of an attribute, shared by every reader on this node.</summary>
-    public abstract bool TryRead(string name, out ReadOnlyMemory<byte> value);
+    public virtual bool TryRead(string name, out ReadOnlyMemory<byte> value)
+    {
+        value = default;
+        return (scope is null ? Found?.TryGetValue(name, out value) : Found?.Scope(scope).TryGetValue(name, out value)) is true;
+    }
 
-    /// <summary>Stores the bytes without copying them.</summary>
-    public abstract void Write(string name, byte[] value);
+    /// <summary>Stores the bytes without copying them. <see langword="null"/> removes the attribute.</summary>
+    public virtual void Write(string name, byte[]? value)
+    {
+        if (value is null && scope is null) Found?.Remove(name);
+        else if (value is null) Found?.Scope(scope!).Remove(name);
+        else if (scope is null) Found!.Set(name, value);
+        else Found!.Scope(scope).Set(name, value);
+    }
 
     public abstract Task LoadAsync(CancellationToken cancellationToken = default);
 
@@ -57,23 +67,22 @@ internal abstract class SessionAttributes : ISession
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(value);
         Write(key, value.AsSpan().ToArray());
-        Values.Forget(key);
+        values.Forget(scope, key);
     }
 
     public void Remove(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        RemoveAttribute(key);
-        Values.Forget(key);
+        Write(key, null);
+        values.Forget(scope, key);
     }
 
     public void Clear()
     {
-        ClearAttributes();
-        Values.ForgetAll();
+        foreach (var key in Keys) Remove(key);
+        if (scope is not null || !MayChange) return;
+        // The scopes are parts of the session.
+        Found?.Clear();
+        values.ForgetAll();
     }
-
-    protected abstract void RemoveAttribute(string name);
-
-    protected abstract void ClearAttributes();
 }

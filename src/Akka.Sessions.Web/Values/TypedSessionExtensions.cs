@@ -28,8 +28,7 @@ public static class TypedSessionExtensions
     /// <exception cref="SessionValueException">The stored value is not of that type, or the type cannot be serialised.</exception>
     /// <exception cref="InvalidOperationException">This request already uses the attribute as another type, or the session does not come
     /// from this package.</exception>
-    public static T? Get<T>(this ISession session, string name)
-        => ValuesOf(session) is var values && values.TryGet(name, ValueFormat<T>.Of(values.Serializer), out var value) ? value : default;
+    public static T? Get<T>(this ISession session, string name) => Get(AttributesOf(session), name, FormatOf<T>(session));
 
     /// <summary>Like <see cref="Get{T}(ISession, string)"/>, with a contract of System.Text.Json.</summary>
     /// <param name="session">A session or a scope of this package.</param>
@@ -40,7 +39,7 @@ public static class TypedSessionExtensions
     /// <exception cref="InvalidOperationException">This request already uses the attribute as another type, or the session does not come
     /// from this package.</exception>
     public static T? Get<T>(this ISession session, string name, JsonTypeInfo<T> contract)
-        => ValuesOf(session).TryGet(name, ValueFormat<T>.Of(contract), out var value) ? value : default;
+        => Get(AttributesOf(session), name, ValueFormat<T>.Of(contract));
 
     /// <summary>
     /// Sets an attribute. The value is serialised now, so that one that cannot be stored is refused here. The next commit replicates it.
@@ -54,8 +53,7 @@ public static class TypedSessionExtensions
     /// <exception cref="ArgumentNullException">The value is null: <c>Remove</c> removes an attribute.</exception>
     /// <exception cref="InvalidOperationException">This would begin a new session, but the response has started; or the session does not
     /// come from this package.</exception>
-    public static void Set<T>(this ISession session, string name, T value)
-        => ValuesOf(session).Set(name, value, ValueFormat<T>.Of(ValuesOf(session).Serializer));
+    public static void Set<T>(this ISession session, string name, T value) => Set(AttributesOf(session), name, value, FormatOf<T>(session));
 
     /// <summary>Like <see cref="Set{T}(ISession, string, T)"/>, with a contract of System.Text.Json.</summary>
     /// <param name="session">A session or a scope of this package.</param>
@@ -69,7 +67,7 @@ public static class TypedSessionExtensions
     /// <exception cref="InvalidOperationException">This would begin a new session, but the response has started; or the session does not
     /// come from this package.</exception>
     public static void Set<T>(this ISession session, string name, T value, JsonTypeInfo<T> contract)
-        => ValuesOf(session).Set(name, value, ValueFormat<T>.Of(contract));
+        => Set(AttributesOf(session), name, value, ValueFormat<T>.Of(contract));
 
     /// <summary>
     /// Returns the value of an attribute, or creates and sets one: <c>Session.GetOrCreate("cart", () => new Cart()).Add(line)</c> needs no
@@ -85,7 +83,7 @@ public static class TypedSessionExtensions
     /// <exception cref="InvalidOperationException">This request already uses the attribute as another type; or this would begin a new
     /// session, but the response has started; or the session does not come from this package.</exception>
     public static T GetOrCreate<T>(this ISession session, string name, Func<T> create)
-        => GetOrCreate(ValuesOf(session), name, create, ValueFormat<T>.Of(ValuesOf(session).Serializer));
+        => GetOrCreate(AttributesOf(session), name, create, FormatOf<T>(session));
 
     /// <summary>Like <see cref="GetOrCreate{T}(ISession, string, Func{T})"/>, with a contract of System.Text.Json.</summary>
     /// <param name="session">A session or a scope of this package.</param>
@@ -99,21 +97,29 @@ public static class TypedSessionExtensions
     /// <exception cref="InvalidOperationException">This request already uses the attribute as another type; or this would begin a new
     /// session, but the response has started; or the session does not come from this package.</exception>
     public static T GetOrCreate<T>(this ISession session, string name, Func<T> create, JsonTypeInfo<T> contract)
-        => GetOrCreate(ValuesOf(session), name, create, ValueFormat<T>.Of(contract));
+        => GetOrCreate(AttributesOf(session), name, create, ValueFormat<T>.Of(contract));
 
-    private static T GetOrCreate<T>(TypedValues values, string name, Func<T> create, ValueFormat<T> format)
+    private static T? Get<T>(SessionAttributes attributes, string name, ValueFormat<T> format) =>
+        attributes.Values.TryGet(attributes, name, format, out var value) ? value : default;
+
+    private static void Set<T>(SessionAttributes attributes, string name, T value, ValueFormat<T> format) =>
+        attributes.Values.Set(attributes, name, value, format);
+
+    private static T GetOrCreate<T>(SessionAttributes attributes, string name, Func<T> create, ValueFormat<T> format)
     {
         ArgumentNullException.ThrowIfNull(create);
-        if (values.TryGet(name, format, out var found)) return found;
+        if (attributes.Values.TryGet(attributes, name, format, out var found)) return found;
         var made = create();
-        values.Set(name, made, format);
+        Set(attributes, name, made, format);
         return made;
     }
 
-    private static TypedValues ValuesOf(ISession session)
+    private static ValueFormat<T> FormatOf<T>(ISession session) => ValueFormat<T>.Of(AttributesOf(session).Values.Serializer);
+
+    private static SessionAttributes AttributesOf(ISession session)
     {
         ArgumentNullException.ThrowIfNull(session);
-        return session is SessionAttributes { Values: var values } ? values : throw new InvalidOperationException(
+        return session as SessionAttributes ?? throw new InvalidOperationException(
             $"Typed values need a session of Akka.Sessions, and this one is {session.GetType()}. " +
             "Is app.UseAkkaSessions() before the endpoint, and does nothing wrap HttpContext.Session?");
     }
