@@ -6,7 +6,7 @@ namespace Akka.Sessions.Web;
 internal static partial class Log
 {
     /// <summary>The events that one fault of the cluster causes in every request. Their repeats are counted.</summary>
-    public static readonly int[] OfEveryRequest = [4001, 4003, 4004, 4005, 4006, 4009, 4010, 4038, 4040, 4041];
+    public static readonly int[] OfEveryRequest = [4001, 4003, 4004, 4005, 4006, 4009, 4010, 4038, 4040, 4041, 4050];
 
     /// <summary>Logs why a session did not accept the changes of a request.</summary>
     public static void ChangesRefused(this ILogger log, string session, Exception reason)
@@ -198,6 +198,11 @@ internal static partial class Log
         "The clocks of the nodes differ by {Difference} or more: by this node's clock, a sign-in that is in use has expired or lies in the "
         + "future. Users stay signed in, but set the clocks (NTP). This is logged once")]
     public static partial void TicketOfOtherClock(this ILogger log, TimeSpan difference);
+
+    [LoggerMessage(4050, LogLevel.Warning,
+        "Session {Session} has no room to note a sign-in or a stand-in. A parallel request may lose the session's content, or a sign-out "
+        + "may miss the ticket of a parallel sign-in. {Reason}")]
+    public static partial void SignInNotNoted(this ILogger log, string session, string reason);
 
     [LoggerMessage(4016, LogLevel.Warning,
         "An endpoint that may only read its session took a value out of TempData, or put one in. That was not stored, so the next request "

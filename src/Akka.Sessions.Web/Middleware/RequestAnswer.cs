@@ -14,7 +14,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
     private const string MemoryKey = "akka.sessions.max-memory";
     private const string EventStream = "text/event-stream";
 
-    private readonly MissedCommitPolicy _policy = session.OnMissedCommit;
+    private readonly MissedCommitPolicy _policy = session.Commits.Policy;
 
     // Holds the body back, so that another response can take its place.
     private HeldBackBody? _body;
@@ -65,7 +65,11 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
         // With the policy Log, a miss refuses no response, except on a node that has left its cluster or has no memory left.
         // The server would commit at the first byte too, but an exception there leaves no room for the application's error page.
         if (_policy is not MissedCommitPolicy.Log || sessions.Manager is not { IsDraining: false, HasRoom: true })
-            context.Features.Set<IHttpResponseBodyFeature>(_body = new(context.Features.GetRequiredFeature<IHttpResponseBodyFeature>(), this));
+        {
+            _body = new(context.Features.GetRequiredFeature<IHttpResponseBodyFeature>(), this);
+            context.Features.Set<IHttpResponseBodyFeature>(_body);
+        }
+
         try
         {
             if (await RunEndpointAsync(next)) await CommitLastAsync();
@@ -106,8 +110,8 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
             session.LogLateEndpoint();
             return true;
         }
-        catch (Exception refusal) when (
-            IsForMemory(refusal) || (MayRefuse && refusal is MissedCommitException or SessionUnansweredException or SessionsStoppedException))
+        catch (Exception refusal) when (IsForMemory(refusal)
+            || (MayRefuse && refusal is MissedCommitException or SessionUnansweredException or SessionsStoppedException))
         {
             if (refusal is SessionUnansweredException or SessionsStoppedException) sessions.Log.ChangesRefused(session.Session.Id, refusal);
             Refuse(refusal);

@@ -73,6 +73,8 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
         if (session.Former is FormerSession.Unknown && session.Binding.Chosen.Id is not null) sessions.LoneNodes.OnUnknownSession(context);
         context.Features.Set<ISessionFeature>(session);
         context.Features.Set<IReplicatedSessionFeature>(session);
+        // The endpoint and the lookup are known now, and the commits and the response must follow the same policy.
+        session.Commits.Policy = session.OnMissedCommit;
         var answer = new RequestAnswer(context, session, sessions);
         answer.Register();
         if (session.Binding.NeedsUser) await ArriveAsync(context, session);

@@ -74,7 +74,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         (request.Person, Binding) = (person, Binding.SigningIn(isFromOtherSite));
         if (changesId) await ChangeForAsync(person);
         // The session has begun or got its id in this request.
-        else if (!isOwner && request.Current is { IsNew: false } session) SignedInPerson.Note(session, person);
+        else if (!isOwner && request.Current is { IsNew: false } session) SignedInPerson.Note(session, person, sessions.Log);
         // The request may not have reached the middleware.
         await TakeStandInAsync(isOwn: false);
     }
@@ -82,7 +82,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
     /// <summary>Called when a scheme without a cookie signs out, so that the user's next sign-in there counts as one.</summary>
     public void SignOut()
     {
-        if (request.Current is { } session) SignedInPerson.Note(session, person: null);
+        if (request.Current is { } session) SignedInPerson.Note(session, person: null, sessions.Log);
     }
 
     /// <summary>For <see cref="IReplicatedSessionFeature.InvalidateAsync"/>.</summary>
@@ -171,10 +171,10 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         {
             if (session.IsEnded && await FindAsync(former) is { EndReason: SessionEndReason.Moved } moved)
                 return await GoOnAfterMoveAsync(session, moved, person, cancellation);
-            SignedInPerson.Note(session, person);
+            SignedInPerson.Note(session, person, sessions.Log);
             // Nothing would show that somebody has signed in to this stand-in, so it must not join a session whose id may be planted.
             if (person is null) StandIn.Detach(session);
-            if (Binding.Next.State is CookieState.Unanswered) StandIn.Expect(session);
+            if (Binding.Next.State is CookieState.Unanswered) StandIn.Expect(session, sessions.Log);
             var receipt = await (person is null ? session.RotateIdAsync(cancellation) : session.RotateIdForAsync(person.Hash));
             Commits.Judge(session.Id, receipt);
             // If another node has chosen another id at the same moment, the session may be somebody else's.
@@ -211,7 +211,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         StandIn.Copy(session, copy, overwrites: true, Commits);
         if (copy.IdleTimeout != session.IdleTimeout) copy.IdleTimeout = session.IdleTimeout;
         if (copy.AbsoluteTimeout != session.AbsoluteTimeout) copy.AbsoluteTimeout = session.AbsoluteTimeout;
-        SignedInPerson.Note(copy, person);
+        SignedInPerson.Note(copy, person, sessions.Log);
         request.Current = copy;
         return Commits.Judge(copy.Id, await copy.CommitAsync(level, cancellationToken));
     }

@@ -34,7 +34,6 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         _current = new(Values, isRunning: false);
         Session = new RequestAttributes(this, scope: null);
         ChooseEndpoint();
-        Commits.Policy = OnMissedCommit;
         if (Carried.RefusedLength is { } length) sessions.CookieRefused(length, Former);
     }
 
@@ -272,8 +271,8 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         }
 
         if (!session.HasChanges || !Binding.KeepsCookie || (Binding.SignIn is not SignInState.None && Person is null)) return true;
-        if (Binding.Cookie is { State: CookieState.Unanswered, Id: { } former }) StandIn.Note(session, former);
-        if (Person is not null) SignedInPerson.Note(session, Person);
+        if (Binding.Cookie is { State: CookieState.Unanswered, Id: { } former }) StandIn.Note(session, former, _sessions.Log);
+        if (Person is not null) SignedInPerson.Note(session, Person, _sessions.Log);
         return true;
     }
 }

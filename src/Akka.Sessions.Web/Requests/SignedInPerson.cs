@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Web.Requests;
 
@@ -67,25 +68,26 @@ internal sealed class SignedInPerson
     public static bool IsCookie(AuthenticationScheme scheme) => scheme.HandlerType.IsAssignableTo(typeof(CookieAuthenticationHandler));
 
     /// <summary>Replaces the hash in the session. The former user's is removed even if no other can be stored.</summary>
-    public static void Note(IReplicatedSession session, SignedInPerson? person)
+    public static void Note(IReplicatedSession session, SignedInPerson? person, ILogger log)
     {
         var scope = session.Scope(ScopeName);
         foreach (var name in scope.Names.Where(name => name.StartsWith(Name, StringComparison.Ordinal)).ToArray()) scope.Remove(name);
         if (person is null) return;
         var own = SHA256.HashData([.. Encoding.ASCII.GetBytes(session.Id.Value), .. person.Hash]);
-        if (TrySet(session, Name, person.Hash)) TrySet(session, OwnPrefix + Convert.ToHexStringLower(own, 0, 12), person.Hash);
+        if (TrySet(session, Name, person.Hash, log)) TrySet(session, OwnPrefix + Convert.ToHexStringLower(own, 0, 12), person.Hash, log);
     }
 
     /// <returns>False if the attribute would exceed a limit of the session.</returns>
-    public static bool TrySet(IReplicatedSession session, string name, byte[] value)
+    public static bool TrySet(IReplicatedSession session, string name, byte[] value, ILogger log)
     {
         try
         {
             session.Scope(ScopeName).Set(name, value);
             return true;
         }
-        catch (SessionLimitException)
+        catch (SessionLimitException over)
         {
+            log.SignInNotNoted(session.Id.ToString(), over.Message);
             return false;
         }
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Web.Requests;
 
@@ -11,14 +12,15 @@ internal static class StandIn
     private const string For = "stands-in-for";
     private const string Expected = "expects-stand-in-for";
 
-    public static void Note(IReplicatedSession standIn, SessionId former) => SignedInPerson.TrySet(standIn, For, HashOf(former));
+    public static void Note(IReplicatedSession standIn, SessionId former, ILogger log) =>
+        SignedInPerson.TrySet(standIn, For, HashOf(former), log);
 
     public static void Detach(IReplicatedSession standIn) => ScopeOf(standIn).Remove(For);
 
     /// <summary>Called before a session gets another id, while its stand-in may be on a node that doesn't answer.</summary>
-    public static void Expect(IReplicatedSession former)
+    public static void Expect(IReplicatedSession former, ILogger log)
     {
-        if (!ScopeOf(former).TryGetValue(Expected, out _)) SignedInPerson.TrySet(former, Expected, HashOf(former.Id));
+        if (!ScopeOf(former).TryGetValue(Expected, out _)) SignedInPerson.TrySet(former, Expected, HashOf(former.Id), log);
     }
 
     public static bool IsFor(IReplicatedSession standIn, SessionId? id, IReplicatedSession former) =>

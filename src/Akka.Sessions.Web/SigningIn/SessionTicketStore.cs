@@ -82,7 +82,7 @@ internal sealed class SessionTicketStore(
         var follower = await Stored.AddAsync(ticket, noted.Key, cancellationToken);
         if (step is TicketStep.Retire)
         {
-            TicketContent.NoteFollower(former!, follower);
+            TicketContent.NoteFollower(former!, follower, sessions.Log);
             noted.IsRefused = !await Stored.TryCommitAsync(former!, cancellationToken)
                 && TicketDecision.For(cause, FormerTicket.Missing, isSameUser: false) is TicketStep.Refuse;
         }
@@ -117,7 +117,7 @@ internal sealed class SessionTicketStore(
         if (noted.Key is not null) (noted.End, noted.Key) = (await Stored.EndAsync(noted.Key, CancellationToken.None), null);
         if (noted.End is not { IsSatisfied: false } end || sessions.Options.OnMissedCommit is MissedCommitPolicy.Log) return;
         // Only the middleware can refuse the response. Elsewhere the miss is just logged.
-        (context.Features.Get<ISessionFeature>() as RequestSession)?.Commits.Miss(new TimeoutException($"The sign-out missed level {end.Level}."));
+        (context.Features.Get<ISessionFeature>() as RequestSession)?.Commits.Miss($"The sign-out missed level {end.Level}.", end);
     }
 
     private static FormerTicket StateOf(IReplicatedSession? session) =>
@@ -148,7 +148,7 @@ internal sealed class SessionTicketStore(
         {
             // After a double click the former ticket has two followers. A sign-out with this one must end the other.
             foreach (var follower in TicketContent.FollowersOf(await Stored.FindAsync(former, cancellationToken)).Where(own => own != key))
-                TicketContent.NoteFollower(session, follower);
+                TicketContent.NoteFollower(session, follower, sessions.Log);
             if (await Stored.TryCommitAsync(session, cancellationToken)) await Stored.GiveUpAsync(former, isAtOnce: true);
         }
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Akka.Sessions.Web.Requests;
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Web.SigningIn;
 
@@ -83,8 +84,8 @@ internal static class TicketContent
     }
 
     /// <summary>Notes the key of a ticket that follows this one. A sign-out with this ticket ends that one, too.</summary>
-    public static void NoteFollower(IReplicatedSession session, string key) =>
-        SignedInPerson.TrySet(session, $"{Follower}{TicketKey.Parse(key)?.Id}", Encoding.ASCII.GetBytes(key));
+    public static void NoteFollower(IReplicatedSession session, string key, ILogger log) =>
+        SignedInPerson.TrySet(session, $"{Follower}{TicketKey.Parse(key)?.Id}", Encoding.ASCII.GetBytes(key), log);
 
     public static IEnumerable<string> FollowersOf(IReplicatedSession? session) =>
         from name in session?.Scope(ScopeName).Names ?? []
