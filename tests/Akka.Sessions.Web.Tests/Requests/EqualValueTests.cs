@@ -1,5 +1,9 @@
 using Akka.Sessions.Web.Tests.Nodes;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.FileProviders;
 
 namespace Akka.Sessions.Web.Tests.Requests;
 
@@ -30,18 +34,39 @@ public sealed class EqualValueTests
     }
 
     [Fact]
-    public async Task With_three_nodes_the_responses_stay_cacheable()
+    public async Task With_three_nodes_static_files_stay_cacheable_and_the_output_cache_is_used()
     {
-        await using var cluster = await WebCluster.StartAsync(3, http =>
-        {
-            http.Session.SetString("language", "en");
-            http.Response.Headers.CacheControl = "public, max-age=60";
-            return Task.CompletedTask;
-        });
+        var (file, rendered) = (Path.GetFileName(Path.ChangeExtension(typeof(ISessionManager).Assembly.Location, "xml")), 0);
+        using var folder = new PhysicalFileProvider(AppContext.BaseDirectory);
+        await using var cluster = await WebCluster.StartAsync(
+            3, _ => Task.CompletedTask, services: services => services.AddOutputCache(), endpoints: Map);
         var browser = cluster.Visit();
-        await browser.GetAsync();
+        await browser.GetAsync("/first");
 
-        for (var file = 0; file < 20; file++)
-            Assert.True((await browser.GetAsync(cluster.At(file % 3, "/"))) is { SetCookies: [], Headers.CacheControl.Public: true });
+        for (var request = 0; request < 20; request++)
+        {
+            var response = await browser.GetAsync(cluster.At(request % 3, $"/{file}"));
+            Assert.True(response is { Status: 200, Text.Length: > 0, SetCookies: [], Headers.CacheControl.Public: true });
+            Assert.Empty((await browser.GetAsync(cluster.At(request % 3, "/page"))).SetCookies);
+        }
+
+        Assert.Equal(cluster.Nodes.Count, rendered);
+
+        void Map(IEndpointRouteBuilder endpoints)
+        {
+            var app = (IApplicationBuilder)endpoints;
+            app.Use((http, next) =>
+            {
+                http.Session.SetString("language", "en");
+                return next(http);
+            });
+            app.UseStaticFiles(new StaticFileOptions
+            {
+                FileProvider = folder,
+                OnPrepareResponse = served => served.Context.Response.Headers.CacheControl = "public, max-age=60",
+            });
+            app.UseOutputCache();
+            endpoints.MapGet("/page", () => $"{++rendered}").CacheOutput(policy => policy.Expire(TimeSpan.FromHours(1)));
+        }
     }
 }
