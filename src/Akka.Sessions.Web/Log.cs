@@ -95,12 +95,6 @@ internal static partial class Log
         + "AddSession")]
     public static partial void SessionOptionsUnread(this ILogger log, string options);
 
-    [LoggerMessage(4029, LogLevel.Information,
-        "These health endpoints ask {Check} too: {Endpoints}. They answer 503 while this node joins the cluster or stops, which is for "
-        + "load balancers. If a supervisor restarts the process by one, leave that check out: "
-        + "app.MapHealthChecks(\"{Path}\", new() {{ Predicate = check => !check.Tags.Contains(SessionHealthChecks.ReadyTag) }})")]
-    public static partial void ReadyAskedToo(this ILogger log, string endpoints, string check, string path);
-
     [LoggerMessage(4020, LogLevel.Warning,
         "A session cookie could not be decrypted. If nobody forged it, the nodes do not share their Data Protection keys, and a browser "
         + "loses its session when it reaches another node. This is logged once; further cookies are counted")]

@@ -39,8 +39,6 @@ internal static class WebSideServices
         services.AddHealthChecks()
             .AddCheck<ReadyCheck>(SessionHealthChecks.Ready, tags: [SessionHealthChecks.ReadyTag])
             .AddCheck<LiveCheck>(SessionHealthChecks.Live, tags: [SessionHealthChecks.LiveTag]);
-        AskedChecks.Register(services);
-        services.AddHostedService<HealthEndpoints>();
         services.AddSingleton<CircuitHandler, CircuitsAtStop>();
         services.AddOptions();
         services.AddOneSetOfOptions();
