@@ -105,7 +105,7 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
         if (header.ToString().AsSpan().Count(_nameInHeader) < 2 || !CookieHeaderValue.TryParseList(header, out var all)) return [last];
         var values = all.Where(cookie => cookie.Name == _name).Select(cookie => Uri.UnescapeDataString(cookie.Value.ToString()));
         // Other middleware may have replaced request.Cookies, which then counts more than the header.
-        return values.Distinct().Take(MostSessions).ToArray() is { Length: > 1 } several ? several : [last];
+        return values.Distinct(StringComparer.Ordinal).Take(MostSessions).ToArray() is { Length: > 1 } several ? several : [last];
     }
 
     private CookieOptions Attributes(HttpContext context)

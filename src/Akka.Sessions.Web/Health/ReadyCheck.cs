@@ -24,10 +24,12 @@ internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) :
     // Each problem gets a sentence, and an entry in the data. That of a setting has the value here, and each other value with its member.
     private string Describe(SessionManagerStatus status, Dictionary<string, object> data)
     {
-        List<string> text = [$"{status.SessionCount} sessions, {status.Members.Count} nodes, {status.Unreachable.Count} of them unreachable."];
+        List<string> text =
+            [$"{status.SessionCount} sessions, {status.Members.Count} nodes, {status.Unreachable.Count} of them unreachable."];
         if (status.Unreachable.Count > 0) text.Add($"Unreachable: {Entry("unreachable", string.Join(", ", status.Unreachable))}.");
         if (status.Missing.Count > 0) text.Add($"Missing: {Entry("missing", string.Join("; ", status.Missing))}.");
-        if (status.Lagging.Count > 0) text.Add($"Commits do not get through to or from {Entry("lagging", string.Join(", ", status.Lagging))}.");
+        if (status.Lagging.Count > 0)
+            text.Add($"Commits do not get through to or from {Entry("lagging", string.Join(", ", status.Lagging))}.");
         if (status.IsCacheFailing) text.Add($"The cache {Entry("cache", "accepts no sessions")}.");
         if (loneNodes.SharedAddress is { } address)
             text.Add($"This node is alone {Entry("alone", $"beside others at {address}")}, and visitors lose their sessions between them: "

@@ -18,7 +18,8 @@ internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer
     {
         // What was written before the file must be sent before it.
         await FlushWriterAsync();
-        if (await ((HeldBackStream)Stream).OpenAsync(cancellationToken)) await PriorFeature!.SendFileAsync(path, offset, count, cancellationToken);
+        if (await ((HeldBackStream)Stream).OpenAsync(cancellationToken))
+            await PriorFeature!.SendFileAsync(path, offset, count, cancellationToken);
     }
 
     public override async Task CompleteAsync()

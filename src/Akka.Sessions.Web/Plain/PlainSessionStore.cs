@@ -11,6 +11,7 @@ namespace Akka.Sessions.Web.Plain;
 internal sealed class PlainSessionStore(WebSessions sessions, TimeProvider clock) : ISessionStore
 {
     public ISession Create(
-        string sessionKey, TimeSpan idleTimeout, TimeSpan ioTimeout, Func<bool> tryEstablishSession, bool isNewSessionKey) => new PlainSession(
-        sessions, sessions.NewValues(), new(sessionKey), new(idleTimeout, ioTimeout, clock), tryEstablishSession, isNewSessionKey);
+        string sessionKey, TimeSpan idleTimeout, TimeSpan ioTimeout, Func<bool> tryEstablishSession, bool isNewSessionKey) =>
+        new PlainSession(
+            sessions, sessions.NewValues(), new(sessionKey), new(idleTimeout, ioTimeout, clock), tryEstablishSession, isNewSessionKey);
 }

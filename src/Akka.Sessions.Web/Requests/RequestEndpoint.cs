@@ -18,7 +18,7 @@ internal sealed class RequestEndpoint(HttpContext context, WebSessions sessions)
     /// <summary>Takes the writes of a read-only endpoint; <see langword="null"/> for other endpoints.</summary>
     public ReadOnlyGuard? Guard { get; private set; }
 
-    /// <summary>False if the request could only read. Then it commits nothing, not even what an earlier request has left to be sent.</summary>
+    /// <summary>False if the request could only read. Then it commits nothing, not even the deferred changes of earlier requests.</summary>
     public bool MayHaveWritten { get; private set; }
 
     /// <summary>Whether an error page runs, and its policy has not been read yet.</summary>
