@@ -15,7 +15,8 @@ public sealed partial class LayeringTests
         "Node/BackupCache/SessionBackup.cs",
         "Node/Lifecycle/LifecycleActor.cs", "Node/Lifecycle/PortProbe.cs",
         "Protocol/Manager/ActorPorts.cs", "Protocol/Manager/SessionManagerActor.cs", "Protocol/Manager/SharedData.cs",
-        "Protocol/Transport/Courier.cs", "Protocol/Transport/ManagerAddresses.cs", "Protocol/Transport/SessionMessageSerializer.cs",
+        "Protocol/Transport/Courier.cs", "Protocol/Transport/ManagerAddresses.cs", "Protocol/Transport/NotesDigestSerializer.cs",
+        "Protocol/Transport/SessionMessageSerializer.cs",
         "Sessions/SessionActor.cs", "Sessions/SessionDispatcher.cs",
     ];
 

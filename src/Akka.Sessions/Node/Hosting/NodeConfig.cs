@@ -14,7 +14,7 @@ internal static class NodeConfig
     private const string ReferenceResource = "Akka.Sessions.reference.conf";
 
     /// <summary>What the actor system of any node needs before it joins.</summary>
-    public const string BeforeJoining = """
+    public static readonly string BeforeJoining = NotesDigestSerializer.Binding + """
         akka.actor.provider = cluster
         akka.remote {
           # On Linux, Akka.NET would share the port: a second node would start on a port in use, and get half of the connections.
@@ -45,8 +45,12 @@ internal static class NodeConfig
         akka {
           loggers = ["{{SessionMessageSerializer.NameOf(typeof(HostLogger))}}"]
           stdout-loglevel = ERROR
-          # By default, timers check every 10 ms whether something is due. That is half of what an idle node costs.
+          scheduler.implementation = "{{SessionMessageSerializer.NameOf(typeof(SleepingScheduler))}}"
+          # A timer fires up to one tick late. The default of 10 ms would wake a busy node five times as often.
           scheduler.tick-duration = 50 ms
+          # With these, all repeating timers fire at multiples of 200 ms. The first sets a timer of half its time for each connection.
+          remote.system-message-ack-piggyback-timeout = 400 ms
+          cluster.distributed-data.notify-subscribers-interval = 400 ms
           # The default serializer creates objects of any type that a message names. The sessions' own messages all have another one.
           actor.serializers.json = "{{SessionMessageSerializer.NameOf(typeof(NoTypeNamesSerializer))}}"
           remote {
