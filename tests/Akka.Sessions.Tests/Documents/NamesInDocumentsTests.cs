@@ -50,7 +50,7 @@ public sealed partial class NamesInDocumentsTests
     [Fact]
     public void Every_figure_that_a_page_names_is_one()
     {
-        Assert.DoesNotContain(Named(NodeMetric()), name => typeof(SessionStatistics).GetProperty(name.Value) is null);
+        Assert.DoesNotContain(Named(FigureOfNode()), name => typeof(SessionStatistics).GetProperty(name.Value) is null);
         Assert.DoesNotContain(Named(FigureOfPeer()), name => typeof(PeerStatistics).GetProperty(name.Value) is null);
     }
 
@@ -103,7 +103,7 @@ public sealed partial class NamesInDocumentsTests
     private static partial Regex Option();
 
     [GeneratedRegex(@"(?<=\bSessionStatistics\.)[A-Z]\w*")]
-    private static partial Regex NodeMetric();
+    private static partial Regex FigureOfNode();
 
     [GeneratedRegex(@"(?<=\bPeerStatistics\.)[A-Z]\w*")]
     private static partial Regex FigureOfPeer();
