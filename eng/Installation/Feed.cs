@@ -1,7 +1,5 @@
 using System.IO.Compression;
 using System.Xml.Linq;
-using Akka.Sessions.Tests.Documents;
-using Akka.Sessions.Web.Tests.Documents;
 
 namespace Installation;
 

@@ -1,7 +1,4 @@
 using System.Diagnostics;
-using Akka.Sessions.Tests.Documents;
-using Akka.Sessions.Web.Tests.Documents;
-using Shop.Cluster.Nodes;
 
 namespace Installation;
 

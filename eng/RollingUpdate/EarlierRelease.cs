@@ -1,8 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Compression;
-using Akka.Sessions.Tests.Documents;
-using Akka.Sessions.Web.Tests.Documents;
 
 namespace RollingUpdate;
 

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Installation;
 using RollingUpdate;
 
 // Replaces the nodes of an earlier release by those of this build, one after the other, and back. The first argument names its commit.

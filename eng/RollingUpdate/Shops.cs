@@ -1,6 +1,3 @@
-using Akka.Sessions.Web.Tests.Documents;
-using Shop.Cluster.Nodes;
-
 namespace RollingUpdate;
 
 /// <summary>Three nodes of the shop, each of one build or another.</summary>

@@ -1,23 +1,17 @@
 using System.CommandLine;
 using System.Globalization;
-using Shop.Cluster.Story;
 using Shop.Cluster.Terminal;
 
 var nodes = Number("--nodes", "How many shops to start.", 3, 1, 9);
 var port = Number("--port", "The HTTP port of the first shop; the others follow.", 5001, 1024, 60_000);
-var check = new Option<bool>("--check")
-{
-    Description = "Play the whole story with real requests and real kills, on free ports, and exit 0 only if all of it holds.",
-};
 
 Screen.Prepare();
 var command = new RootCommand("Starts the shop on several nodes of this machine, to be killed, stopped and started again.")
 {
-    nodes, port, check,
+    nodes, port,
 };
-command.SetAction((arguments, cancellationToken) => arguments.GetValue(check)
-    ? ShopStory.PlayAsync(cancellationToken)
-    : new LiveShop(arguments.GetValue(nodes), arguments.GetValue(port)).RunAsync(cancellationToken));
+command.SetAction((arguments, cancellationToken) =>
+    new LiveShop(arguments.GetValue(nodes), arguments.GetValue(port)).RunAsync(cancellationToken));
 
 // Stopping in good order takes its time; who is in a hurry presses Ctrl-C again.
 return await command.Parse(args).InvokeAsync(new() { ProcessTerminationTimeout = TimeSpan.FromSeconds(15) });

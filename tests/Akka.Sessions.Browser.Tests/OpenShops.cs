@@ -1,7 +1,7 @@
 using Akka.Sessions.Web.Tests.Deploy;
 using Microsoft.Playwright;
 using Shop.Cluster.Nodes;
-using Shop.Cluster.Story;
+using Akka.Sessions.Scenario;
 
 namespace Akka.Sessions.Browser.Tests;
 

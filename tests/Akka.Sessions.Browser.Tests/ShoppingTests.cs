@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Akka.Sessions.Web.Tests.Deploy;
 using Microsoft.Playwright;
 using Shop.Cluster.Nodes;
-using Shop.Cluster.Story;
+using Akka.Sessions.Scenario;
 using static Microsoft.Playwright.Assertions;
 
 namespace Akka.Sessions.Browser.Tests;

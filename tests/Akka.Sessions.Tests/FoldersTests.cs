@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Akka.Sessions.Tests.Documents;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 

@@ -54,7 +54,7 @@ public sealed partial class LayeringTests
     // Those in folders: what lies at the top is the public face.
     private static IEnumerable<(string Path, string Folder, string Code)> Sources()
     {
-        var root = Path.Combine(Documents.Pages.PathOf("src"), "Akka.Sessions");
+        var root = Path.Combine(Pages.PathOf("src"), "Akka.Sessions");
         foreach (var path in Directory.EnumerateFiles(root, "*.cs", SearchOption.AllDirectories))
         {
             var relative = Path.GetRelativePath(root, path).Replace('\\', '/');

@@ -6,7 +6,6 @@ using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.StackExchangeRedis;
 using Microsoft.Extensions.Logging.Abstractions;
 using StackExchange.Redis;
-using FreePorts = Shop.Cluster.Nodes.FreePorts;
 
 namespace Akka.Sessions.Benchmarks.Caching;
 

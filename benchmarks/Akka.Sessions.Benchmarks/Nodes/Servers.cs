@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using Akka.Sessions.Benchmarks.Peers;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.Benchmarks.Nodes;
 

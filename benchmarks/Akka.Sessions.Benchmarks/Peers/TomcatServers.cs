@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using Akka.Sessions.Benchmarks.Nodes;
 using Akka.Sessions.Benchmarks.Web;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.Benchmarks.Peers;
 

@@ -5,8 +5,8 @@ namespace Shop.Cluster.Nodes;
 /// <summary>The nodes of the shop on this machine, and the network between them. Disposing it leaves none of them running.</summary>
 internal sealed class ShopCluster : IAsyncDisposable
 {
-    // The first founds a cluster when nobody answers, so it has to be patient with those who may have one. To the others nobody answers before there is
-    // one, so they ask again soon.
+    // The first node starts a cluster if nobody answers, so it needs a long timeout. The other nodes get no answer until there is a cluster,
+    // so they ask again soon.
     private const string ShortSeedTimeout = "\nakka.cluster.seed-node-timeout = 2s\n";
 
     private readonly string _first;

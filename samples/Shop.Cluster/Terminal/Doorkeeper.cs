@@ -1,5 +1,4 @@
 using Shop.Cluster.Nodes;
-using Shop.Cluster.Story;
 
 namespace Shop.Cluster.Terminal;
 

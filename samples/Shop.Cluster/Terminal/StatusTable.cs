@@ -1,6 +1,5 @@
 using System.Globalization;
 using Shop.Cluster.Nodes;
-using Shop.Cluster.Story;
 using Spectre.Console;
 
 namespace Shop.Cluster.Terminal;

@@ -1,6 +1,3 @@
-using Akka.Sessions.Tests.Documents;
-using Akka.Sessions.Web.Tests.Documents;
-
 namespace Akka.Sessions.Browser.Tests.Circuit;
 
 public sealed class CircuitPageTests

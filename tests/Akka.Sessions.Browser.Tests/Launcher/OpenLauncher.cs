@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Akka.Sessions.Web.Tests.Fakes;
-using Shop.Cluster.Nodes;
 using Shop.Cluster.Terminal;
 
 namespace Akka.Sessions.Browser.Tests.Launcher;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Sessions.Web.Tests.Fakes;
 using Shop.Cluster.Nodes;
-using Shop.Cluster.Story;
+using Akka.Sessions.Scenario;
 
 namespace Akka.Sessions.Browser.Tests.Launcher;
 

@@ -1,10 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Akka.Sessions.Tests.Documents;
 using Akka.Sessions.Web.Tests.Deploy;
 using Microsoft.Playwright;
-using Shop.Cluster.Nodes;
-using Shop.Cluster.Story;
+using Akka.Sessions.Scenario;
 
 namespace Akka.Sessions.Browser.Tests.Order;
 

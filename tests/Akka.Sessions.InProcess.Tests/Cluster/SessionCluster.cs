@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.InProcess.Tests.Cluster;
 

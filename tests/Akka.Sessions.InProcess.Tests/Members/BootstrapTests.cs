@@ -4,7 +4,6 @@ using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Sessions.InProcess.Tests.Cluster;
 using Newtonsoft.Json;
-using Shop.Cluster.Nodes;
 using static Akka.Management.Cluster.Bootstrap.ContactPoint.HttpBootstrapJsonProtocol;
 
 namespace Akka.Sessions.InProcess.Tests.Members;

@@ -5,7 +5,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Sessions.InProcess.Tests.Cluster;
 using Microsoft.Extensions.Logging;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.InProcess.Tests.Members;
 

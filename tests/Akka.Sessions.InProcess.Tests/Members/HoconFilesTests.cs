@@ -1,6 +1,5 @@
 using Akka.Cluster;
 using Akka.Sessions.InProcess.Tests.Cluster;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.InProcess.Tests.Members;
 

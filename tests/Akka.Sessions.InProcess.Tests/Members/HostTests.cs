@@ -3,7 +3,6 @@ using Akka.Sessions.InProcess.Tests.Cluster;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.InProcess.Tests.Members;
 

@@ -1,5 +1,4 @@
 using Akka.Sessions.InProcess.Tests.Cluster;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.InProcess.Tests.Members;
 

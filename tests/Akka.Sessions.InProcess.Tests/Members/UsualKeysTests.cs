@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Sessions.InProcess.Tests.Cluster;
 using Microsoft.Extensions.Logging.Abstractions;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.InProcess.Tests.Members;
 

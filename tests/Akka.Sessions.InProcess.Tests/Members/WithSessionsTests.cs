@@ -4,7 +4,6 @@ using Akka.Hosting;
 using Akka.Sessions.InProcess.Tests.Cluster;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.InProcess.Tests.Members;
 

@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.MultiNode.TestAdapter;
 using Akka.Remote.TestKit;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.MultiNode.Tests.Specs;
 

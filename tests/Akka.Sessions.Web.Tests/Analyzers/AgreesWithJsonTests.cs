@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Akka.Sessions.Tests.Documents;
 
 namespace Akka.Sessions.Web.Tests.Analyzers;
 

@@ -1,5 +1,4 @@
 using Akka.Sessions.Analyzers;
-using Akka.Sessions.Tests.Documents;
 
 namespace Akka.Sessions.Web.Tests.Analyzers;
 

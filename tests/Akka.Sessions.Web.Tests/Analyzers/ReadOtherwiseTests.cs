@@ -1,5 +1,4 @@
 using Akka.Sessions.Analyzers;
-using Akka.Sessions.Tests.Documents;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Sessions.BackupCache;
-using Akka.Sessions.Tests.Documents;
 using Akka.Sessions.Web.BackupCache;
 using Akka.Sessions.Web.Tests.Fakes;
 using Microsoft.AspNetCore.Builder;

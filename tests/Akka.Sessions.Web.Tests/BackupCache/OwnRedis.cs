@@ -3,7 +3,6 @@ using System.Globalization;
 using Akka.Sessions.Web.Tests.Deploy;
 using Akka.Sessions.Web.Tests.Fakes;
 using Microsoft.Extensions.DependencyInjection;
-using Shop.Cluster.Nodes;
 using StackExchange.Redis;
 
 namespace Akka.Sessions.Web.Tests.BackupCache;

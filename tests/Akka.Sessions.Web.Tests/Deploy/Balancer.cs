@@ -6,7 +6,6 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Sessions.Web.Tests.Fakes;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.Web.Tests.Deploy;
 

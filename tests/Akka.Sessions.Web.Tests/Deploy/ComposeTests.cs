@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Xml.Linq;
-using Akka.Sessions.Tests.Documents;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 

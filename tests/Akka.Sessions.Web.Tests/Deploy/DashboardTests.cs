@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Akka.Sessions.InProcess.Tests.Telemetry;
-using Akka.Sessions.Tests.Documents;
 
 namespace Akka.Sessions.Web.Tests.Deploy;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Akka.Sessions.Tests.Documents;
 using Akka.Sessions.Web.Tests.Nodes;
 using Akka.Sessions.Web.Tests.Outside;
 using Microsoft.AspNetCore.Builder;

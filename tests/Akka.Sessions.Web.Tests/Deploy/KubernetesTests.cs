@@ -1,5 +1,4 @@
 using Akka.Sessions.Hosting;
-using Akka.Sessions.Tests.Documents;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Hosting;

@@ -1,6 +1,3 @@
-using Akka.Sessions.Tests.Documents;
-using Shop.Cluster.Nodes;
-
 namespace Akka.Sessions.Web.Tests.Documents;
 
 /// <summary>

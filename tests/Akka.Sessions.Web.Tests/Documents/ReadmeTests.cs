@@ -1,6 +1,3 @@
-using Akka.Sessions.Tests.Documents;
-using Shop.Cluster.Nodes;
-
 namespace Akka.Sessions.Web.Tests.Documents;
 
 /// <summary>What README.md says to write is enough: its lines in a new application, and nothing beside it.</summary>

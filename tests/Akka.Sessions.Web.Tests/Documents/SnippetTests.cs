@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Akka.Sessions.Tests.Documents;
 
 namespace Akka.Sessions.Web.Tests.Documents;
 

@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using Akka.Sessions.Tests.Documents;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.Web.Tests.Documents;
 

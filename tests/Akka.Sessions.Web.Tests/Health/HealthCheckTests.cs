@@ -1,6 +1,4 @@
 using System.Text;
-using Akka.Sessions.Tests.Documents;
-using Akka.Sessions.Web.Tests.Documents;
 using Akka.Sessions.Web.Tests.Fakes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;

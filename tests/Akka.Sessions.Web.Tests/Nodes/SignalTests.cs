@@ -1,6 +1,4 @@
 using System.Net;
-using Akka.Sessions.Web.Tests.Documents;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.Web.Tests.Nodes;
 

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Akka.Sessions.Web.Tests.Documents;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.Web.Tests.Startup;
 

@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using Akka.Sessions.Tests.Documents;
 using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Web.Tests.Startup;

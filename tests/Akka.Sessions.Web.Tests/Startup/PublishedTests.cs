@@ -1,6 +1,4 @@
-using Akka.Sessions.Tests.Documents;
 using Akka.Sessions.Web.Tests.Documents;
-using Shop.Cluster.Nodes;
 
 namespace Akka.Sessions.Web.Tests.Startup;
 

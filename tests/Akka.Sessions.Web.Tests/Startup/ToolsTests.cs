@@ -1,5 +1,3 @@
-using Akka.Sessions.Web.Tests.Documents;
-
 namespace Akka.Sessions.Web.Tests.Startup;
 
 /// <summary>Tools that start an application's program to read what it has configured, and not to serve anybody.</summary>

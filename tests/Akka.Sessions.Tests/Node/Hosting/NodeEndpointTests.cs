@@ -1,6 +1,5 @@
 using System.Net;
 using Akka.Configuration;
-using Akka.Sessions.Tests.Documents;
 using Microsoft.Extensions.Hosting.Internal;
 
 namespace Akka.Sessions.Tests.Hosting;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Reflection;
-using Akka.Sessions.Tests.Documents;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.DependencyInjection;

@@ -5,7 +5,7 @@ namespace Akka.Sessions.Tests.Hocon;
 /// <summary>What reads HOCON could be a library of its own: what it must know of the sessions and of Akka.NET it is given.</summary>
 public sealed partial class HoconFolderTests
 {
-    private static readonly string Root = Documents.Pages.PathOf("src", "Akka.Sessions");
+    private static readonly string Root = Pages.PathOf("src", "Akka.Sessions");
     private static readonly string Folder = Path.Combine(Root, "Settings", "Hocon");
 
     [Fact]

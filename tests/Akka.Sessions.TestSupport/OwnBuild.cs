@@ -1,0 +1,70 @@
+using System.Xml.Linq;
+
+namespace Akka.Sessions.TestSupport;
+
+/// <summary>
+/// The build that made these tests. What a page builds uses its assemblies as they are: nothing of this repository is built again, whoever
+/// else may be building at that moment.
+/// </summary>
+public static class OwnBuild
+{
+    // artifacts/bin/<project>/<configuration>
+    private static readonly DirectoryInfo Output = new(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
+
+    private static readonly string[] Inherited = ["MSBUILD", "VSTEST", "ASPNETCORE", "DOTNET_ENVIRONMENT", "DOTNET_URLS"];
+
+    public static string Configuration { get; } = Output.Name == "release" ? "Release" : "Debug";
+
+    public static string Web { get; } = Pages.PathOf("src", "Akka.Sessions.Web");
+
+    /// <summary>The version of a package that this repository uses, so that it need not be fetched.</summary>
+    public static string VersionOf(string package)
+    {
+        var file = XDocument.Parse(Pages.Read("Directory.Packages.props"));
+        var version = file.Descendants("PackageVersion").Single(version => (string?)version.Attribute("Include") == package).Attribute("Version")!.Value;
+        // Packages that are released together have the version of a property.
+        return file.Descendants().FirstOrDefault(property => $"$({property.Name.LocalName})" == version)?.Value ?? version;
+    }
+
+    /// <summary>
+    /// The project of a new web application that references this build, and packages beside it. The package would bring some usings: what
+    /// compiles without them compiles with them, too.
+    /// </summary>
+    public static string Application(params string[] packages) => $"""
+        <Project Sdk="Microsoft.NET.Sdk.Web">
+          <PropertyGroup>
+            <TargetFramework>net10.0</TargetFramework>
+            <Nullable>enable</Nullable>
+            <ImplicitUsings>enable</ImplicitUsings>
+          </PropertyGroup>
+          <ItemGroup>
+            <ProjectReference Include="{Web}/Akka.Sessions.Web.csproj" />
+            {References(packages)}
+          </ItemGroup>
+        </Project>
+        """;
+
+    public static string References(string[] packages) => string.Concat(
+        packages.Select(package => $"<PackageReference Include=\"{package}\" Version=\"{VersionOf(package)}\" />"));
+
+    /// <summary>
+    /// What MSBuild takes from the environment, so that commands can stand as they are; and nothing of the process of the tests.
+    /// </summary>
+    public static void Impose(IDictionary<string, string?> environment)
+    {
+        var inherited = environment.Keys.Where(name =>
+            Inherited.Any(start => name.StartsWith(start, StringComparison.OrdinalIgnoreCase)));
+        foreach (var name in inherited.ToArray())
+            environment.Remove(name);
+        environment["Configuration"] = Configuration;
+        environment["BuildProjectReferences"] = "false";
+        environment["RunAnalyzers"] = "false";
+        environment["NuGetAudit"] = "false";
+        // No process of MSBuild is to outlive the test. The compiler's server has built the tests, and outlives them anyway.
+        environment["MSBUILDDISABLENODEREUSE"] = "1";
+        environment["DOTNET_GENERATE_ASPNET_CERTIFICATE"] = "false";
+        environment["DOTNET_NOLOGO"] = "1";
+        environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
+        environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
+    }
+}

@@ -1,0 +1,69 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Akka.Sessions.TestSupport;
+
+/// <summary>
+/// Does the few commands that pages tell people to type, so that neither a shell nor curl has to be there. It begins in an empty folder,
+/// which goes with it, and so does everything that it started.
+/// </summary>
+public sealed partial class Terminal : IAsyncDisposable
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
+
+    private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("akka-sessions-page-");
+    private readonly List<Job> _jobs = [];
+    private readonly Curl _curl = new();
+    private string _folder;
+
+    public Terminal() => _folder = _home.FullName;
+
+    /// <summary>How many programs were started to go on by themselves.</summary>
+    public int Started => _jobs.Count;
+
+    public void Write(string file, string text)
+    {
+        var path = PathOf(file);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+    }
+
+    public string PathOf(string file) => Path.Combine(_folder, file);
+
+    /// <summary>What a command says.</summary>
+    public async Task<string> RunAsync(string line)
+    {
+        if (_jobs.Exists(job => job.HasFailed)) throw new InvalidOperationException($"A program has ended by itself.\n{this}");
+        string[] words = [.. Word().Matches(line).Select(word => word.Value.Trim('"'))];
+        switch (words)
+        {
+            case ["cd", var folder]:
+                _folder = Path.Combine(_folder, folder);
+                return "";
+            case ["dotnet", .. var arguments, ">", var log, "&"]:
+                _jobs.Add(new(arguments, _folder, PathOf(log)));
+                return "";
+            case ["dotnet", .. var arguments]:
+                await using (var job = new Job(arguments, _folder, PathOf("command.log"))) return await job.OutputAsync(Timeout);
+            case ["kill", "-9", ['%', .. var number]]:
+                await _jobs[int.Parse(number, CultureInfo.InvariantCulture) - 1].KillAsync();
+                return "";
+            case ["curl", .. var arguments]:
+                return await _curl.RunAsync(arguments);
+            default:
+                throw new NotSupportedException("Nobody has told this test how to do that.");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var job in _jobs) await job.DisposeAsync();
+        _home.Delete(recursive: true);
+    }
+
+    /// <summary>The last that each of the programs said.</summary>
+    public override string ToString() => string.Join('\n', _jobs);
+
+    [GeneratedRegex(@"""[^""]*""|\S+")]
+    private static partial Regex Word();
+}
