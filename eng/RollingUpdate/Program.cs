@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
 using RollingUpdate;
 
-// Replaces the nodes of an earlier release by those of this build, one after the other, and back. The first argument names its commit.
-var commit = args is [var named, ..] ? named : "c32ab3e";
+// Replaces the nodes of an earlier release by those of this build, one after the other, and back.
+// The first argument is its version or a commit. The default is the last release.
+var commit = args is [var named, ..] ? Release.CommitOf(named) : Release.All[^1].Commit;
 using var release = new EarlierRelease(commit);
 if (!await release.IsHereAsync())
 {
