@@ -5,10 +5,11 @@ public static class Pages
 {
     private static readonly string Repository = Find();
 
-    /// <summary>Every page of <c>docs</c>, and the README of the repository, the samples and each package, by their paths.</summary>
+    /// <summary>The pages of <c>docs</c>, of the root folder, of the samples and of each package, by their paths.</summary>
     public static IEnumerable<(string Name, string Text)> All =>
         from path in Directory.EnumerateFiles(PathOf("docs"), "*.md")
             .Concat(Directory.EnumerateDirectories(PathOf("src")).Concat([Repository, PathOf("samples")]).Select(folder => Path.Combine(folder, "README.md")))
+            .Concat([PathOf("CONTRIBUTING.md"), PathOf("SECURITY.md")])
         where File.Exists(path)
         select (Path.GetRelativePath(Repository, path).Replace('\\', '/'), File.ReadAllText(path));
 
