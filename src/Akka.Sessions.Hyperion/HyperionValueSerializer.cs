@@ -10,7 +10,7 @@ namespace Akka.Sessions.Hyperion;
 /// So only these are created: the type that the application asks for, the allowed types, and those that their fields are declared as.
 /// </summary>
 /// <remarks>
-/// The first release wrote with Hyperion. That assigns fields by their order and not by their names, takes equal objects for the same one,
+/// Version 0.1.0 wrote with Hyperion. That assigns fields by their order and not by their names, takes equal objects for the same one,
 /// and drops comparers. Its values can still be read if the types have not changed.
 /// </remarks>
 internal sealed class HyperionValueSerializer : ISessionValueSerializer

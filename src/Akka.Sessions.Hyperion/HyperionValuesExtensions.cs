@@ -15,8 +15,8 @@ public static class HyperionValuesExtensions
     /// <remarks>
     /// Stored values have the names of types, fields and enum values, so don't rename these. Releases of the application with more or fewer
     /// fields can run together. If a value lacks a field of its type and has one that the type doesn't know, reading it fails, because the
-    /// field was probably renamed. Fields marked <c>[NonSerialized]</c> are not stored. Values of this
-    /// package's first release can still be read. Nodes with that release read new values if the types are known to be the same there, and
+    /// field was probably renamed. Fields marked <c>[NonSerialized]</c> are not stored. Values of
+    /// version 0.1.0 can still be read. Nodes with that version read new values if the types are known to be the same there, and
     /// refuse them otherwise.
     /// </remarks>
     /// <param name="services">The application's services.</param>

@@ -4,7 +4,7 @@ using System.Text;
 namespace Akka.Sessions.Hyperion;
 
 /// <summary>
-/// The bytes of a value. First comes what nodes with the first release read, then the value itself, its length and a mark. Those nodes read
+/// The bytes of a value. First comes what nodes with version 0.1.0 read, then the value itself, its length and a mark. Those nodes read
 /// from the front and ignore the rest.
 /// </summary>
 internal static class StoredValue
@@ -15,7 +15,7 @@ internal static class StoredValue
     // Those nodes take this for the name of a type that was not allowed, and show it in their message.
     private static readonly byte[] Refusal = RefusalOf("A newer release (update this node)");
 
-    /// <param name="released">The value as the first release writes it; <see langword="null"/> if its nodes have to refuse it.</param>
+    /// <param name="released">The value as version 0.1.0 writes it; <see langword="null"/> if its nodes have to refuse it.</param>
     /// <param name="graph">The value.</param>
     public static byte[] Join(byte[]? released, byte[] graph)
     {
@@ -28,7 +28,7 @@ internal static class StoredValue
         return joined;
     }
 
-    /// <summary>Returns <see langword="false"/> if the first release has written the bytes.</summary>
+    /// <summary>Returns <see langword="false"/> if version 0.1.0 has written the bytes.</summary>
     public static bool TryFindGraph(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> graph)
     {
         graph = default;

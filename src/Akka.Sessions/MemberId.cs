@@ -1,14 +1,14 @@
 namespace Akka.Sessions;
 
 /// <summary>
-/// Identifies a member of the cluster: by its address, and by the incarnation, a random number that it gets at each start.
-/// A node that restarts at the same address is another member.
+/// Identifies a node by its address and its incarnation, a random number that it gets at each start. So a node that restarts at the same
+/// address has another id.
 /// </summary>
 /// <param name="Address">The node's Akka address, for example <c>akka.tcp://shop@10.0.0.7:4053</c>.</param>
-/// <param name="Incarnation">The uid of the member in Akka.NET's cluster.</param>
+/// <param name="Incarnation">The uid of the node in Akka.NET's cluster.</param>
 public readonly record struct MemberId(string Address, int Incarnation) : IComparable<MemberId>
 {
-    /// <summary>Orders members, in the same way on every node.</summary>
+    /// <summary>Orders ids, in the same way on every node.</summary>
     public int CompareTo(MemberId other)
     {
         var byAddress = string.CompareOrdinal(Address, other.Address);

@@ -1,7 +1,7 @@
 namespace Akka.Sessions;
 
 /// <summary>The state of a node at one moment.</summary>
-/// <param name="IsUp">The node is a full member of the cluster.</param>
+/// <param name="IsUp">The node has joined the cluster, and its status there is Up.</param>
 /// <param name="IsTransferred">All sessions that this node should hold are here.</param>
 /// <param name="IsLinked">The node has exchanged messages with every reachable node. False again while no other node
 /// answers.</param>

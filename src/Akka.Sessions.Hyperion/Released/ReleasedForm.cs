@@ -6,7 +6,7 @@ using Hyperion.Internal;
 namespace Akka.Sessions.Hyperion.Released;
 
 /// <summary>
-/// Values as the first release wrote them, with Hyperion. The cluster may still have nodes with that release, and sessions its values.
+/// Values as version 0.1.0 wrote them, with Hyperion. The cluster may still have nodes with that release, and sessions its values.
 /// </summary>
 internal sealed class ReleasedForm
 {
@@ -51,7 +51,7 @@ internal sealed class ReleasedForm
     }
 
     /// <summary>
-    /// Returns the value for nodes with the first release; <see langword="null"/> if there are none, or if they might read it differently.
+    /// Returns the value for nodes with version 0.1.0; <see langword="null"/> if there are none, or if they might read it differently.
     /// </summary>
     public byte[]? TryWrite(object value, WrittenGraph graph)
     {
@@ -82,7 +82,7 @@ internal sealed class ReleasedForm
         _nodes.HaveWritten(type, agrees);
         if (agrees || _byName.CanDeserialize(_form.Value.Hyperion, type)) return;
         throw new UnfitValueException(
-            $"{type} has changed since the first release of Akka.Sessions.Hyperion wrote it, with the fields {string.Join(", ", fields)}.");
+            $"{type} has changed since Akka.Sessions.Hyperion 0.1.0 wrote it, with the fields {string.Join(", ", fields)}.");
     }
 
     // The framework's types have not changed, or are written by their items.

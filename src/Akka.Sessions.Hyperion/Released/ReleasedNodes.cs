@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Akka.Sessions.Hyperion.Released;
 
 /// <summary>
-/// What this node knows of nodes with the first release, by the values that they have written: whether there are any, and whether their
+/// What this node knows of nodes with version 0.1.0, by the values that they have written: whether there are any, and whether their
 /// types have the same fields as here.
 /// </summary>
 internal sealed class ReleasedNodes

@@ -42,7 +42,7 @@ internal sealed record DashboardOverview(
             : status.Unreachable.Contains(member) ? "unreachable"
             : peer is { IsDraining: true } ? "draining" : "reachable";
         return new(
-            member.Address, DashboardNode.LifeOf(member), isSelf, state,
+            member.Address, DashboardNode.IncarnationOf(member), isSelf, state,
             peer?.Behind ?? 0, peer?.Ahead ?? 0, peer?.BytesIn ?? 0, peer?.BytesOut ?? 0);
     }
 
@@ -57,23 +57,23 @@ internal sealed record DashboardOverview(
     };
 }
 
-/// <summary>One member, as this node sees it.</summary>
+/// <summary>One node, as this node sees it.</summary>
 /// <param name="Address">Its address in the cluster.</param>
 /// <param name="Incarnation">The incarnation of the node there, in hexadecimal digits.</param>
 /// <param name="IsSelf">It is this node.</param>
 /// <param name="State">The state of this node. For another one, whether it can be reached, and whether it is out of service.</param>
-/// <param name="Behind">Batches of this node that it lacks.</param>
-/// <param name="Ahead">Batches of it that this node lacks.</param>
+/// <param name="Behind">The number of this node's batches that are missing there.</param>
+/// <param name="Ahead">The number of that node's batches that are missing here.</param>
 /// <param name="BytesIn">Payload received from it.</param>
 /// <param name="BytesOut">Payload sent to it.</param>
 internal sealed record DashboardNode(
     string Address, string Incarnation, bool IsSelf, string State, long Behind, long Ahead, long BytesIn, long BytesOut)
 {
-    /// <summary>Returns the text for the member in the page's URLs.</summary>
-    public static string LifeOf(MemberId member) => $"{(uint)member.Incarnation:x8}";
+    /// <summary>Returns the text for the node in the page's URLs.</summary>
+    public static string IncarnationOf(MemberId member) => $"{(uint)member.Incarnation:x8}";
 }
 
-/// <summary>A setting that some members have differently.</summary>
+/// <summary>A setting that some nodes have differently.</summary>
 internal sealed record DashboardSetting(string Key, string Value, IReadOnlyList<DashboardSettingValue> Others)
 {
     public static IReadOnlyList<DashboardSetting> Of(IEnumerable<SettingDifference> differences) =>

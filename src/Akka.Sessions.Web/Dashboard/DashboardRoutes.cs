@@ -179,7 +179,7 @@ internal sealed class DashboardRoutes(
     private async Task OrderAsync(HttpContext http, bool drain)
     {
         var (life, status) = (DashboardResponse.Segment(http.Request, "life"), manager.Status);
-        var member = status.Members.FirstOrDefault(member => DashboardNode.LifeOf(member) == life);
+        var member = status.Members.FirstOrDefault(member => DashboardNode.IncarnationOf(member) == life);
         if (member == status.Self)
         {
             await (drain ? DrainAsync(http) : ResumeAsync(http));

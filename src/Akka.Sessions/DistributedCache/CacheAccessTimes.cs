@@ -17,7 +17,7 @@ internal sealed class CacheAccessTimes(CachePartitions partitions)
 
     private readonly ConcurrentDictionary<CacheKey, long> _here = new();
 
-    // Of entries that slide and that only others hold: also until when that counts, since nobody here sees them go.
+    // The last use of sliding entries on other nodes, and their expiry, because this node doesn't see them being removed.
     private readonly ConcurrentDictionary<CacheKey, (long At, long Until)> _elsewhere = new();
 
     /// <summary>How much later than another node this one may know of a use.</summary>

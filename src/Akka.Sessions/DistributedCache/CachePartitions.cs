@@ -11,7 +11,7 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
     // Of the time that a commit may take: a member that hangs gets the entry when it goes on, and nobody has to wait for that.
     private const int PartsOfTimeout = 5;
 
-    // While nobody can tell what there is.
+    // The retry interval while no holder answers.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly CacheReadTimeout _timeout = new(clock);

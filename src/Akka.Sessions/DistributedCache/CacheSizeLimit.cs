@@ -6,7 +6,7 @@ namespace Akka.Sessions.DistributedCache;
 /// </summary>
 internal sealed class CacheSizeLimit
 {
-    // Of the memory, in percent: so much earlier than sessions are refused.
+    // The cache shrinks this many percentage points below max-memory, before sessions are refused.
     private const int Margin = 10;
 
     private (long Needed, Room Room) _seen;

@@ -52,7 +52,7 @@ internal sealed class CacheSweep(CachePartitions partitions, CacheAccessTimes us
         var (kept, gone) = (new List<Found>(), new List<Found>());
         for (var partition = 0; partition < CacheKey.Partitions; partition++)
         {
-            // What is there of others is about to go, or to be completed.
+            // Skip partitions that this node doesn't fully hold.
             if (!partitions.IsHere(partition)) continue;
             var attributes = partitions.At(partition);
             for (var at = 0; at < attributes.Count; at++)
@@ -92,7 +92,7 @@ internal sealed class CacheSweep(CachePartitions partitions, CacheAccessTimes us
         return bytes;
     }
 
-    // But for those that somebody has set anew meanwhile.
+    // Skips entries that were written again since the scan.
     private void Remove(List<Found> gone)
     {
         foreach (var ofPartition in gone.GroupBy(entry => entry.Key.Partition))

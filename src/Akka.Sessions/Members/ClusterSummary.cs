@@ -35,7 +35,7 @@ internal sealed record ClusterSummary(MemberId Member, string ContextName) : ISe
     /// <summary>The addresses of the members with sessions that the sender's cluster can reach.</summary>
     public IReadOnlyList<string> Reachable { get; init; } = [];
 
-    /// <summary>Shows whether the sender belongs with the receiver; <see langword="null"/> from 4ea4c03 and earlier releases.</summary>
+    /// <summary>Shows whether the sender belongs with the receiver; <see langword="null"/> from version 0.3.0 and earlier.</summary>
     public ClusterEvidence? Evidence { get; init; }
 
     /// <summary>

@@ -74,7 +74,7 @@ internal sealed record SessionSettings(SettingsReader Hocon)
     public int? MaxActiveSessions { get; } =
         Hocon.IsOff("max-active-sessions") ? null : Hocon.Count("max-active-sessions", 1, int.MaxValue);
 
-    /// <summary>Of the memory, in percent.</summary>
+    /// <summary>The percentage of the memory above which new sessions are refused.</summary>
     public int? MaxMemory { get; } = Hocon.IsOff("max-memory") ? null : Hocon.Percent("max-memory", 10, 90);
 
     public EventRaising Events { get; } = Hocon.Choice<EventRaising>("events");

@@ -43,7 +43,7 @@ public sealed class LivePartsTests
     {
         var parts = PartsOf(new FakeSessionManager().Status with { IsCacheFailing = true }, Figures.None);
 
-        Assert.Contains("The cache accepts no changes.", parts["node"], StringComparison.Ordinal);
+        Assert.Contains("The backup cache accepts no changes.", parts["node"], StringComparison.Ordinal);
     }
 
     [Theory]

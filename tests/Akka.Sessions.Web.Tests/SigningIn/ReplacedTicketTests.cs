@@ -113,7 +113,7 @@ public sealed class ReplacedTicketTests : IDisposable
     [Theory]
     [InlineData("off")]
     [InlineData("cart")]
-    // With release 4ea4c03, the filter has to allow the attributes of a ticket.
+    // With release 0.3.0, the filter has to allow the attributes of a ticket.
     [InlineData("cart|ticket|times|retired|former")]
     public async Task Whoever_signs_out_after_a_double_click_is_not_signed_in_by_the_slower_response(string nameFilter)
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Akka.Sessions.Web.Tests.Values;
 
 /// <summary>
-/// A rolling update from the first release, which wrote with Hyperion's version tolerance. Hyperion gives values to fields by their order.
+/// A rolling update from version 0.1.0, which wrote with Hyperion's version tolerance. Hyperion gives values to fields by their order.
 /// </summary>
 public sealed class ReleasedValuesTests
 {
@@ -97,7 +97,7 @@ public sealed class ReleasedValuesTests
     private static ISessionValueSerializer With(params Type[] types) => new ServiceCollection()
         .AddHyperionSessionValues(types).BuildServiceProvider().GetRequiredService<ISessionValueSerializer>();
 
-    // As the first release made it.
+    // As version 0.1.0 made it.
     private static Serializer FirstRelease() => new(SerializerOptions.Default
         .WithPreserveObjectReferences(true).WithVersionTolerance(true).WithTypeFilter(new Filter()));
 

@@ -28,19 +28,19 @@ internal sealed record DashboardLayout(string Root, string Node)
 
         """);
 
-    public Html Overview(DashboardSnapshot look)
+    public Html Overview(DashboardSnapshot snapshot)
     {
-        var parts = LiveParts.Of(look, Root);
+        var parts = LiveParts.Of(snapshot, Root);
         return Page("Sessions", isLive: true, content: Html.Of($"""
             <section id="figures" class="tiles">{Part("figures")}</section>
             <section id="chart" class="charts">{Part("chart")}</section>
-            <h2>Members</h2>
+            <h2>Nodes</h2>
             <section id="members" class="wide">{Part("members")}</section>
             <section id="settings">{Part("settings")}</section>
             <h2>This node</h2>
             <section id="node">{Part("node")}</section>
             <form id="drain" method="post" action="{Root}/drain"></form><form id="resume" method="post" action="{Root}/resume"></form>
-            <h2>Look for sessions</h2>
+            <h2>Find sessions</h2>
             {Search()}
             """));
 

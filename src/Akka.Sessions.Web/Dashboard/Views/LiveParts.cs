@@ -5,14 +5,14 @@ namespace Akka.Sessions.Web.Dashboard.Views;
 /// <summary>The parts of the first page that change while somebody looks, each by the id of its element.</summary>
 internal static class LiveParts
 {
-    public static IReadOnlyDictionary<string, string> Of(DashboardSnapshot look, string root) =>
+    public static IReadOnlyDictionary<string, string> Of(DashboardSnapshot snapshot, string root) =>
         new Dictionary<string, string>(StringComparer.Ordinal)
         {
-            ["figures"] = Figures(look.Overview).Text,
-            ["chart"] = Chart.Of(look).Text,
-            ["members"] = Members(look.Overview, root).Text,
-            ["settings"] = Settings(look.Overview).Text,
-            ["node"] = Node(look.Overview).Text,
+            ["figures"] = Figures(snapshot.Overview).Text,
+            ["chart"] = Chart.Of(snapshot).Text,
+            ["members"] = Members(snapshot.Overview, root).Text,
+            ["settings"] = Settings(snapshot.Overview).Text,
+            ["node"] = Node(snapshot.Overview).Text,
         };
 
     private static Html Figures(DashboardOverview now) => Html.Of($"""
@@ -38,7 +38,7 @@ internal static class LiveParts
 
     private static Html Members(DashboardOverview now, string root) => Html.Of($"""
         <table>
-        <thead><tr><th>Member</th><th>Life</th><th>State</th><th class="n">Lacks of ours</th><th class="n">We lack</th>
+        <thead><tr><th>Node</th><th>Instance</th><th>State</th><th class="n">Missing there</th><th class="n">Missing here</th>
         <th class="n">Received</th><th class="n">Sent</th><th></th></tr></thead>
         <tbody>{Html.Join(now.Members.Select(member => Member(member, root)))}</tbody>
         </table>
@@ -85,7 +85,7 @@ internal static class LiveParts
 
     private static Html Node(DashboardOverview now) => Html.Of($"""
         <p>This node is {State.Of(now.State)} {Progress(now.Statistics)}</p>
-        {Html.When(now.IsCacheFailing, $"<p class=\"notice\">The cache accepts no changes. They are lost if all nodes stop now.</p>")}
+        {Html.When(now.IsCacheFailing, $"<p class=\"notice\">The backup cache accepts no changes. They are lost if all nodes stop now.</p>")}
         {(now.IsDraining ? Resume : Drain)}
         """);
 
@@ -97,7 +97,7 @@ internal static class LiveParts
 
     private static readonly Html Drain = Html.Of($"""
         <button form="drain">Drain this node</button>
-        <small>It turns unready at once, and serves requests that still arrive until it is put back into service.</small>
+        <small>The node stops being ready until you put it back into service. Requests that still arrive are served.</small>
         """);
 
     private static readonly Html Resume = Html.Of($"""

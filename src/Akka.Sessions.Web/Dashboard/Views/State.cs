@@ -1,6 +1,6 @@
 namespace Akka.Sessions.Web.Dashboard.Views;
 
-/// <summary>The state of a member, as a coloured word.</summary>
+/// <summary>The state of a node, as a coloured word.</summary>
 internal static class State
 {
     public static Html Of(string state) => Html.Of($"""<span class="state {Kind(state)}">{state}</span>""");

@@ -18,7 +18,7 @@ internal sealed class BackupCacheClient(ISessionCache cache, TimeProvider clock)
     // In ticks of uptime.
     private long _answeredAt;
 
-    /// <summary>The cache has answered before, but nobody who has asked for so long.</summary>
+    /// <summary>Returns true if the cache has worked, and has now been silent for <paramref name="time"/>.</summary>
     public bool HasHungFor(TimeSpan time) => Volatile.Read(ref _answeredAt) > 0 && _silence.LengthAt(clock.GetUptime()) >= time;
 
     /// <exception cref="TimeoutException">The cache has not answered within <paramref name="timeout"/>, or was silent before.</exception>

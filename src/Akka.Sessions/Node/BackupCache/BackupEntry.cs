@@ -8,7 +8,7 @@ namespace Akka.Sessions.BackupCache;
 /// A session as it is stored in the cache: a version, and then its pieces as members send them. Every later release can read it.
 /// </summary>
 /// <remarks>
-/// Applications may share a cache, keys and even ids, so every entry belongs to a context. The first release wrote no context. Entries of
+/// Applications may share a cache, keys and even ids, so every entry belongs to a context. Version 0.1.0 wrote no context. Entries of
 /// the default context still have that form, so that nodes of all releases read and write the same ones. Any other context has its own
 /// keys, and its entries name it: so nobody who can write to the cache can give the session of one application to another.
 /// </remarks>
@@ -57,7 +57,7 @@ internal static class BackupEntry
             : throw new WireFormatException("The entry contains a session that belongs under another key.");
     }
 
-    // The first release wrote hashes in this form. It must stay, although hashes of ids are shown in another form now.
+    // Version 0.1.0 wrote hashes in this form. It must stay, although hashes of ids are shown in another form now.
     private static string HashOf(SessionId id) => Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes(id.Value)).AsSpan(0, 16));
 
     private static byte[] HeaderOf(string context) =>

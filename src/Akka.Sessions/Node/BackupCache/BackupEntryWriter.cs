@@ -11,7 +11,7 @@ internal sealed class BackupEntryWriter(string context, TimeSpan defaultIdleTime
 
     /// <param name="waiting">The session. Its state at this moment is written.</param>
     /// <param name="isShared">Other members may write it, too.</param>
-    /// <param name="hasNonWriters">One of them may run the first release.</param>
+    /// <param name="hasNonWriters">One of them may run version 0.1.0.</param>
     /// <param name="cancellationToken">Cancels the write.</param>
     /// <returns>Whether the session is done. Otherwise the next round has to check it again.</returns>
     public async Task<bool> WriteAsync(PendingBackup waiting, bool isShared, bool hasNonWriters, CancellationToken cancellationToken)
@@ -24,7 +24,7 @@ internal sealed class BackupEntryWriter(string context, TimeSpan defaultIdleTime
         }
 
         await calls.RemoveAsync(key, CallTimeout, cancellationToken);
-        // A member that runs the first release may rely on this one to remove what it has written.
+        // A member that runs version 0.1.0 may rely on this one to remove what it has written.
         if (hasNonWriters && context != BackupEntry.DefaultContext)
             await calls.RemoveAsync(BackupEntry.KeyOf(waiting.Id), CallTimeout, cancellationToken);
         return waiting.IsWritten || !isShared;

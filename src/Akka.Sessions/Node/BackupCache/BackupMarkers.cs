@@ -51,7 +51,7 @@ internal sealed class BackupMarkers(string context, MemberId self, BackupCacheCl
     }
 
     /// <summary>
-    /// Whether another member is known to write to this cache. One without a cache does not, and the first release leaves no marks.
+    /// Whether another member is known to write to this cache. One without a cache does not, and version 0.1.0 leaves no marks.
     /// </summary>
     public bool IsWriter(MemberId member) => _others.Contains(member);
 

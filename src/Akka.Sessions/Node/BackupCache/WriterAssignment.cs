@@ -52,7 +52,7 @@ internal sealed class WriterAssignment(MemberId self, TimeSpan delay)
         _holdingFrom = Enumerable.Range(0, Buckets.Count)
             .SelectMany(bucket => placement.HoldersOf(bucket), (bucket, member) => (bucket, member))
             .ToDictionary(place => place, place => heldAll ? TimeSpan.MinValue : before.GetValueOrDefault(place, now + delay + Settling));
-        // They get now what they did not hold before.
+        // Members are still receiving the sessions that they did not hold before, so none of them is reliable yet.
         if (placement.IsEverywhere) _reliableFrom.Clear();
         _placement = placement;
     }

@@ -79,7 +79,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, Props ofMany, TimeSp
     }
 
     // Akka.NET tells a removed member that it must end. If a cut ended just when two members had removed each other, both would hear that
-    // and end. So one of them is later and does not tell the other, which is refused here from then on.
+    // and end. So the higher address waits longer, and quarantines the other node instead of telling it.
     private void Remove(Removal removal)
     {
         _planned = null;

@@ -89,7 +89,7 @@ internal sealed class EndpointSelector(
         return place;
     }
 
-    /// <summary>Logs why this node has no company, if that may be a mistake.</summary>
+    /// <summary>Logs why this node runs alone, if that may be a mistake.</summary>
     /// <param name="place">Its place.</param>
     /// <param name="node">The node.</param>
     public void LogLoneliness(NodeEndpoint place, SessionNode node)

@@ -25,7 +25,7 @@ internal static class NodeConfig
           use-passive-connections = off
         }
         akka.cluster {
-          # Who starts again at once isn't let in while the others still have its former life, and gets no answer. By default, it asks again
+          # A restarted node can't join until its previous incarnation is removed, and gets no answer until then. By default, it asks again
           # after 10 s.
           retry-unsuccessful-join-after = 2 s
           # A stopping node waits until a lost member is removed, and the host waits for 30 s. Akka.NET's 20 s are for 100 nodes.

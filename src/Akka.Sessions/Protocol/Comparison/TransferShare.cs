@@ -50,7 +50,7 @@ internal sealed class TransferShare(int index, int count)
     /// </summary>
     public IReadOnlyCollection<IReadOnlyList<StreamCursor>> TakeCursors()
     {
-        var given = _given?.Values ?? throw new InvalidOperationException("This member has joined already.");
+        var given = _given?.Values ?? throw new InvalidOperationException("This node has joined already.");
         _given = null;
         return given;
     }

@@ -92,7 +92,7 @@ internal static class CommonFormat
 
     public static MemberId Member(Wire.Format.Member? member)
     {
-        if (member is null || member.Address.Length == 0) throw new WireFormatException("The message does not name its member.");
+        if (member is null || member.Address.Length == 0) throw new WireFormatException("The message does not name its node.");
         return new(WireLimits.Text(member.Address, WireLimits.AddressLength, "member address"), member.Incarnation);
     }
 

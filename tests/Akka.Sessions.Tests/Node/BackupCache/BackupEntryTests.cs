@@ -59,7 +59,7 @@ public sealed class BackupEntryTests
             Assert.Throws<WireFormatException>(() => BackupEntry.Read(Whole.Id, shop, stranger));
         }
 
-        // What the first release wrote says nothing of its context.
+        // What version 0.1.0 wrote says nothing of its context.
         Assert.Throws<WireFormatException>(() => BackupEntry.Read(Whole.Id, Convert.FromHexString(Golden), "shop"));
     }
 
