@@ -53,7 +53,10 @@ public sealed class NetworkSpec : SessionsSpec
         await EnterBarrierAsync("cut");
 
         await WriteAsync("cart", Myself.Name, "during", CommitLevel.None);
-        await WriteAsync($"{Myself.Name}-alone", "user", "ann", CommitLevel.None);
+        // Not looked up first, because the node that is cut off would wait five lookup timeouts for the others.
+        var alone = Sessions.Create(SessionId.OfApplication($"{Myself.Name}-alone"));
+        alone.Set("user", "ann"u8.ToArray());
+        await alone.CommitAsync(CommitLevel.None);
         await UntilAsync(() => Sessions.Status.Unreachable.Count > 0);
         await EnterBarrierAsync("noticed");
         await RunOnAsync(() => SetAsync(TestConductor.PassThrough, direction), _nodes.First);

@@ -3,6 +3,7 @@ using Xunit.Abstractions;
 namespace Akka.Sessions.Web.Tests.Explorer;
 
 /// <summary>Two browsers send three requests to two nodes, in every order. <see cref="Trial"/> has the promises.</summary>
+[TakesLong]
 public sealed class ExplorerTests(ITestOutputHelper output)
 {
     private static readonly (Start Start, Request[] Requests)[] Scenarios =
