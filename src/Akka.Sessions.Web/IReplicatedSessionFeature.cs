@@ -4,7 +4,7 @@ namespace Akka.Sessions.Web;
 
 /// <summary>
 /// The request's session, with the members that <c>HttpContext.Session</c> doesn't have. Get it with
-/// <c>HttpContext.GetReplicatedSession()</c>. Use it from one thread at a time, as <c>HttpContext</c> itself.
+/// <c>HttpContext.GetReplicatedSession()</c>. Parallel tasks may read it, but not while one of them changes the session.
 /// </summary>
 public interface IReplicatedSessionFeature
 {

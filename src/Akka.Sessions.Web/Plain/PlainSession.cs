@@ -20,7 +20,7 @@ internal sealed class PlainSession(
     private readonly RequestCommits _commits = new(sessions);
     // Only the commit shows that the request is over. If an application commits by itself and goes on, its later uses count as accesses.
     private readonly SessionInUse _current = new(values, isRunning: true);
-    private bool _isLookedUp = isNewKey;
+    private volatile bool _isLookedUp = isNewKey;
     private bool _isUncertain;
     private int _life;
 
@@ -132,12 +132,12 @@ internal sealed class PlainSession(
     private void Take(Task<SessionLookup>?[] searches)
     {
         var lives = Array.ConvertAll(searches, search => search is { IsCompletedSuccessfully: true } ? search.Result : default);
-        _isLookedUp = true;
-        _current.Session = Array.Find(lives, life => life.Session is not null).Session;
-        _isUncertain = _current.Session is null && Array.Exists(lives, life => !life.IsCertain);
-        _life = lives.TakeWhile(life => life.EndReason is not null).Count();
+        var found = _current.SetIfNone(Array.Find(lives, life => life.Session is not null).Session);
+        _isUncertain = found is null && Array.Exists(lives, life => !life.IsCertain);
+        var ended = lives.TakeWhile(life => life.EndReason is not null).Count();
         // The next request may find the session. A new one under the same id would hide what the cache has of it.
-        if (_life < PlainKey.Lives - 1 && !lives[_life].IsCertain) _life++;
+        _life = ended < PlainKey.Lives - 1 && !lives[ended].IsCertain ? ended + 1 : ended;
+        _isLookedUp = true;
     }
 }
 

@@ -36,7 +36,7 @@ internal sealed class RequestAttributes(RequestSession request, string? scope) :
         cancellationToken.ThrowIfCancellationRequested();
         // A session that was only asked for its id or its times has nothing that could be lost.
         if (IsAvailable || request.Id is not null) return;
-        await request.Search.RunAsync(cancellationToken);
+        await request.SearchAgainAsync(cancellationToken);
         if (!IsAvailable)
             throw new TimeoutException("A node that may hold the session did not answer; ISession.IsAvailable is false.");
     }

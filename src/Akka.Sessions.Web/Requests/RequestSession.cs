@@ -19,6 +19,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     private readonly WebSessions _sessions;
     private readonly SessionInUse _current;
     private readonly RequestEndpoint _endpoint;
+    private Task? _search;
 
     // The header was sent, or the request is over. The server may use its context for another request.
     private bool _isClosed;
@@ -137,13 +138,24 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     }
 
     /// <summary>For callers that read; a session that is never written to is never stored.</summary>
-    public IReplicatedSession CurrentOrNew() => Current ??= _sessions.Manager.Create();
+    public IReplicatedSession CurrentOrNew() => Current ?? _current.SetIfNone(_sessions.Manager.Create())!;
 
     public IReplicatedSession ForWriting(string what)
     {
         if (IsReadOnly) throw ReadOnlyGuard.Refusal($"{what} was not set");
         if (IsNew) ThrowIfStarted(TooLateToBegin);
         return CurrentOrNew();
+    }
+
+    /// <summary>Parallel readers share one search, because a second result would replace the session that the first reader has.</summary>
+    public Task SearchAgainAsync(CancellationToken cancellationToken)
+    {
+        lock (_endpoint)
+        {
+            if (_search is not { IsCompleted: false } && Former is FormerSession.Unanswered)
+                _search = Search.RunAsync(cancellationToken).AsTask();
+            return _search?.WaitAsync(cancellationToken) ?? Task.CompletedTask;
+        }
     }
 
     public void BeginUse() => _current.Begin();

@@ -5,6 +5,7 @@ namespace Akka.Sessions.Web.Requests;
 /// <summary>The session that a request has, if any. It is in use while the request runs; only then does its idle time begin.</summary>
 internal sealed class SessionInUse(TypedValues values, bool isRunning)
 {
+    private readonly Lock _gate = new();
     private bool _isRunning = isRunning;
     private IDisposable? _use;
 
@@ -19,6 +20,12 @@ internal sealed class SessionInUse(TypedValues values, bool isRunning)
             _use?.Dispose();
             _use = _isRunning ? value?.Use() : null;
         }
+    }
+
+    /// <summary>Parallel readers may each find or create a session. They all get the first one back.</summary>
+    public IReplicatedSession? SetIfNone(IReplicatedSession? session)
+    {
+        lock (_gate) return Session ??= session;
     }
 
     public void Begin()

@@ -8,15 +8,15 @@ namespace Akka.Sessions.Web.Values;
 /// A typed value that the application has, and may change in place. It has changed if it is no longer written as it was when it was
 /// obtained. The stored bytes don't matter for that, since another release may have written them differently.
 /// </summary>
-internal abstract class HeldValue(Type type)
+internal abstract class HeldValue
 {
-    public Type Type => type;
+    public abstract object? Value { get; }
 
-    /// <summary>Writes the value to its attribute if its bytes differ from those of the last time.</summary>
-    public abstract void WriteIfChanged(string name);
+    /// <summary>Writes the value to its attribute if its bytes differ from those of the last time, and returns true then.</summary>
+    public abstract bool WriteIfChanged(string name);
 }
 
-internal sealed class HeldValue<T>(SessionAttributes attributes, T value, ValueFormat<T> format, byte[]? written) : HeldValue(typeof(T))
+internal sealed class HeldValue<T>(SessionAttributes attributes, T value, ValueFormat<T> format, byte[]? written) : HeldValue
 {
     // Null if changes in place are not noticed.
     private byte[]? _written = written;
@@ -31,14 +31,15 @@ internal sealed class HeldValue<T>(SessionAttributes attributes, T value, ValueF
     /// </summary>
     public static bool IsWatched { get; } = typeof(T).GetCustomAttribute<ImmutableObjectAttribute>() is not { Immutable: true };
 
-    public T Value => value;
+    public override object? Value => value;
 
-    public override void WriteIfChanged(string name)
+    public override bool WriteIfChanged(string name)
     {
-        if (_written is null) return;
+        if (_written is null) return false;
         var bytes = format.Write(name, value);
-        if (bytes.AsSpan().SequenceEqual(_written) || format.IsStateOf(value, _written)) return;
+        if (bytes.AsSpan().SequenceEqual(_written) || format.IsStateOf(value, _written)) return false;
         attributes.Write(name, bytes);
         _written = bytes;
+        return true;
     }
 }

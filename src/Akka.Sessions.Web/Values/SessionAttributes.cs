@@ -62,20 +62,15 @@ internal abstract class SessionAttributes(TypedValues values, string? scope = nu
         return value is not null;
     }
 
-    public void Set(string key, byte[] value)
+    // The compiler chooses this method for Set(name, null), and not the typed one.
+    public void Set(string key, byte[]? value)
     {
         ArgumentNullException.ThrowIfNull(key);
-        ArgumentNullException.ThrowIfNull(value);
-        Write(key, value.AsSpan().ToArray());
+        Write(key, value?.AsSpan().ToArray());
         values.Forget(scope, key);
     }
 
-    public void Remove(string key)
-    {
-        ArgumentNullException.ThrowIfNull(key);
-        Write(key, null);
-        values.Forget(scope, key);
-    }
+    public void Remove(string key) => Set(key, value: null);
 
     public void Clear()
     {

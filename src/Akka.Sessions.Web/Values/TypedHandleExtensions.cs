@@ -34,20 +34,19 @@ public static class TypedHandleExtensions
 
     /// <summary>
     /// Sets an attribute. The value is serialised now. This object returns it at once, and everyone else after the commit.
+    /// <see langword="null"/> removes the attribute.
     /// </summary>
     /// <exception cref="SessionValueException">The value cannot be serialised. Nothing was changed.</exception>
     /// <exception cref="SessionLimitException">The name is not allowed, or a limit would be exceeded. Nothing was changed.</exception>
-    /// <exception cref="ArgumentNullException">The value is null: <c>Remove</c> removes an attribute.</exception>
     public static void Set<T>(this IReplicatedSession session, string name, T value) => Set(session, name, value, ValueFormat<T>.Of(Usual));
 
     /// <summary>Like <see cref="Set{T}(IReplicatedSession, string, T)"/>, with a contract of System.Text.Json.</summary>
     /// <param name="session">The session.</param>
     /// <param name="name">The attribute.</param>
-    /// <param name="value">The new value.</param>
+    /// <param name="value">The new value. <see langword="null"/> removes the attribute.</param>
     /// <param name="contract">For example <c>ShopJson.Default.Cart</c>.</param>
     /// <exception cref="SessionValueException">The value cannot be serialised. Nothing was changed.</exception>
     /// <exception cref="SessionLimitException">The name is not allowed, or a limit would be exceeded. Nothing was changed.</exception>
-    /// <exception cref="ArgumentNullException">The value is null: <c>Remove</c> removes an attribute.</exception>
     public static void Set<T>(this IReplicatedSession session, string name, T value, JsonTypeInfo<T> contract) =>
         Set(session, name, value, ValueFormat<T>.Of(contract));
 
@@ -62,7 +61,7 @@ public static class TypedHandleExtensions
     {
         ArgumentNullException.ThrowIfNull(session);
         ArgumentNullException.ThrowIfNull(name);
-        if (value is null) throw new ArgumentNullException(nameof(value), "A session cannot store null: remove the attribute.");
-        session.Set(name, format.Write(name, value));
+        if (value is null) session.Remove(name);
+        else session.Set(name, format.Write(name, value));
     }
 }

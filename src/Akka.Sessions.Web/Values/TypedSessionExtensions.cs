@@ -15,29 +15,28 @@ namespace Akka.Sessions.Web;
 /// If an object that was obtained or set here is then changed in place, it is stored at commit without another <c>Set</c>: it is serialised
 /// again and compared with its first form. That costs two serialisations for each object that a request obtains. It is not done for types
 /// marked <c>[ImmutableObject(true)]</c>, strings and plain structs, nor in requests that may not change the session. A property that
-/// returns another value each time makes its object look changed. Within one request, the same instance is always returned. Like the
-/// session itself, it is for one thread at a time. There is never any I/O.
+/// returns another value each time makes its object look changed. Within one request, the same instance is returned for every type that it
+/// has. Any other type gets a copy with the changes so far. Parallel tasks of a request may read at once, but not while one of them changes
+/// the session. There is never any I/O.
 /// </remarks>
 public static class TypedSessionExtensions
 {
     /// <summary>Returns the value of an attribute, or <see langword="default"/> if there is none.</summary>
     /// <param name="session">A session or a scope of this package.</param>
     /// <param name="name">The attribute.</param>
-    /// <typeparam name="T">The type that it was set as. For value types ask for a nullable one, such as <c>int?</c>, to tell no value from
-    /// zero.</typeparam>
+    /// <typeparam name="T">A type that fits the stored value. For value types ask for a nullable one, such as <c>int?</c>, to tell no
+    /// value from zero.</typeparam>
     /// <exception cref="SessionValueException">The stored value is not of that type, or the type cannot be serialised.</exception>
-    /// <exception cref="InvalidOperationException">This request already uses the attribute as another type, or the session does not come
-    /// from this package.</exception>
+    /// <exception cref="InvalidOperationException">The session does not come from this package.</exception>
     public static T? Get<T>(this ISession session, string name) => Get(AttributesOf(session), name, FormatOf<T>(session));
 
     /// <summary>Like <see cref="Get{T}(ISession, string)"/>, with a contract of System.Text.Json.</summary>
     /// <param name="session">A session or a scope of this package.</param>
     /// <param name="name">The attribute.</param>
     /// <param name="contract">For example <c>ShopJson.Default.Cart</c>.</param>
-    /// <typeparam name="T">The type that it was set as.</typeparam>
+    /// <typeparam name="T">A type that fits the stored value.</typeparam>
     /// <exception cref="SessionValueException">The stored value is not of that type.</exception>
-    /// <exception cref="InvalidOperationException">This request already uses the attribute as another type, or the session does not come
-    /// from this package.</exception>
+    /// <exception cref="InvalidOperationException">The session does not come from this package.</exception>
     public static T? Get<T>(this ISession session, string name, JsonTypeInfo<T> contract)
         => Get(AttributesOf(session), name, ValueFormat<T>.Of(contract));
 
@@ -46,11 +45,11 @@ public static class TypedSessionExtensions
     /// </summary>
     /// <param name="session">A session or a scope of this package.</param>
     /// <param name="name">The attribute.</param>
-    /// <param name="value">The value. If it is changed in place later in the request, it is stored as it is then.</param>
+    /// <param name="value">The value. If it is changed in place later in the request, it is stored as it is then.
+    /// <see langword="null"/> removes the attribute.</param>
     /// <typeparam name="T">The type that it will be read as.</typeparam>
     /// <exception cref="SessionValueException">The value cannot be serialised. Nothing was changed.</exception>
     /// <exception cref="SessionLimitException">The name is not allowed, or a limit would be exceeded. Nothing was changed.</exception>
-    /// <exception cref="ArgumentNullException">The value is null: <c>Remove</c> removes an attribute.</exception>
     /// <exception cref="InvalidOperationException">This would begin a new session, but the response has started; or the session does not
     /// come from this package.</exception>
     public static void Set<T>(this ISession session, string name, T value) => Set(AttributesOf(session), name, value, FormatOf<T>(session));
@@ -58,12 +57,12 @@ public static class TypedSessionExtensions
     /// <summary>Like <see cref="Set{T}(ISession, string, T)"/>, with a contract of System.Text.Json.</summary>
     /// <param name="session">A session or a scope of this package.</param>
     /// <param name="name">The attribute.</param>
-    /// <param name="value">The value. If it is changed in place later in the request, it is stored as it is then.</param>
+    /// <param name="value">The value. If it is changed in place later in the request, it is stored as it is then.
+    /// <see langword="null"/> removes the attribute.</param>
     /// <param name="contract">For example <c>ShopJson.Default.Cart</c>.</param>
     /// <typeparam name="T">The type that it will be read as.</typeparam>
     /// <exception cref="SessionValueException">The value cannot be serialised. Nothing was changed.</exception>
     /// <exception cref="SessionLimitException">The name is not allowed, or a limit would be exceeded. Nothing was changed.</exception>
-    /// <exception cref="ArgumentNullException">The value is null: <c>Remove</c> removes an attribute.</exception>
     /// <exception cref="InvalidOperationException">This would begin a new session, but the response has started; or the session does not
     /// come from this package.</exception>
     public static void Set<T>(this ISession session, string name, T value, JsonTypeInfo<T> contract)
@@ -76,12 +75,12 @@ public static class TypedSessionExtensions
     /// <param name="session">A session or a scope of this package.</param>
     /// <param name="name">The attribute.</param>
     /// <param name="create">Creates the first value, which must not be null.</param>
-    /// <typeparam name="T">The type that it was set as.</typeparam>
+    /// <typeparam name="T">A type that fits the stored value.</typeparam>
     /// <exception cref="SessionValueException">The stored value is not of that type, or the created one cannot be serialised.</exception>
     /// <exception cref="SessionLimitException">The name is not allowed, or a limit would be exceeded. Nothing was changed.</exception>
     /// <exception cref="ArgumentNullException">The created value is null.</exception>
-    /// <exception cref="InvalidOperationException">This request already uses the attribute as another type; or this would begin a new
-    /// session, but the response has started; or the session does not come from this package.</exception>
+    /// <exception cref="InvalidOperationException">This would begin a new session, but the response has started; or the session does not
+    /// come from this package.</exception>
     public static T GetOrCreate<T>(this ISession session, string name, Func<T> create)
         => GetOrCreate(AttributesOf(session), name, create, FormatOf<T>(session));
 
@@ -90,12 +89,12 @@ public static class TypedSessionExtensions
     /// <param name="name">The attribute.</param>
     /// <param name="create">Creates the first value, which must not be null.</param>
     /// <param name="contract">For example <c>ShopJson.Default.Cart</c>.</param>
-    /// <typeparam name="T">The type that it was set as.</typeparam>
+    /// <typeparam name="T">A type that fits the stored value.</typeparam>
     /// <exception cref="SessionValueException">The stored value is not of that type, or the created one cannot be serialised.</exception>
     /// <exception cref="SessionLimitException">The name is not allowed, or a limit would be exceeded. Nothing was changed.</exception>
     /// <exception cref="ArgumentNullException">The created value is null.</exception>
-    /// <exception cref="InvalidOperationException">This request already uses the attribute as another type; or this would begin a new
-    /// session, but the response has started; or the session does not come from this package.</exception>
+    /// <exception cref="InvalidOperationException">This would begin a new session, but the response has started; or the session does not
+    /// come from this package.</exception>
     public static T GetOrCreate<T>(this ISession session, string name, Func<T> create, JsonTypeInfo<T> contract)
         => GetOrCreate(AttributesOf(session), name, create, ValueFormat<T>.Of(contract));
 
@@ -109,7 +108,7 @@ public static class TypedSessionExtensions
     {
         ArgumentNullException.ThrowIfNull(create);
         if (attributes.Values.TryGet(attributes, name, format, out var found)) return found;
-        var made = create();
+        var made = create() ?? throw new ArgumentNullException(nameof(create), "The first value of an attribute must not be null.");
         Set(attributes, name, made, format);
         return made;
     }

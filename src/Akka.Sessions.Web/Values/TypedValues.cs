@@ -1,16 +1,20 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 
 namespace Akka.Sessions.Web.Values;
 
 /// <summary>
-/// The typed values of a session and its scopes in one request. Whoever asks twice gets the same instance. Values that were changed in
-/// place are written at commit.
+/// The typed values of a session and its scopes in one request. Whoever asks twice gets the same instance, if that has the type which is
+/// asked for. Values that were changed in place are written at commit. Several threads may read at once.
 /// </summary>
 /// <param name="serializer">The serializer for calls without a contract.</param>
 /// <param name="isAbsent">Returns whether a value that could not be read counts as absent.</param>
 internal sealed class TypedValues(ISessionValueSerializer serializer, Func<SessionValueException, bool> isAbsent)
 {
-    private Dictionary<(string? Scope, string Name), HeldValue>? _held;
+    private readonly Lock _gate = new();
+
+    // An attribute has several objects if it was read as types that don't fit each other, such as an array and a list.
+    private Dictionary<(string? Scope, string Name), List<HeldValue>>? _held;
 
     public ISessionValueSerializer Serializer => serializer;
 
@@ -18,41 +22,40 @@ internal sealed class TypedValues(ISessionValueSerializer serializer, Func<Sessi
     {
         ArgumentNullException.ThrowIfNull(name);
         value = default;
-        if (_held?.GetValueOrDefault((attributes.Scope, name)) is { } held)
+        // Before the lock, because the lookup may wait for other nodes.
+        if (attributes is { Found: null, MayChange: true }) return false;
+        lock (_gate)
         {
-            value = As<T>(name, held).Value;
+            var held = _held?.GetValueOrDefault((attributes.Scope, name));
+            // An object of another type must show what was changed in place.
+            if (held is not (null or [{ Value: T }])) WriteChanged(name, held);
+            if (held?.Find(static other => other.Value is T)?.Value is T same) value = same;
+            else if (TryRead(attributes, name, ref format, out value)) Hold(attributes, name, value, format, written: null);
+            else return false;
             return true;
         }
-
-        if (!attributes.TryRead(name, out var bytes)) return false;
-        format = format.For(bytes.Span);
-        try
-        {
-            value = format.Read(name, bytes.Span);
-        }
-        catch (SessionValueException unreadable) when (isAbsent(unreadable))
-        {
-            return false;
-        }
-
-        if (value is null) return false;
-        Hold(attributes, name, value, format, written: null);
-        return true;
     }
 
+    /// <summary>Sets a value. <see langword="null"/> removes the attribute.</summary>
     public void Set<T>(SessionAttributes attributes, string name, T value, ValueFormat<T> format)
     {
         ArgumentNullException.ThrowIfNull(name);
-        if (value is null) throw new ArgumentNullException(nameof(value), "A session cannot store null: remove the attribute.");
-        var bytes = format.Write(name, value);
+        var bytes = value is null ? null : format.Write(name, value);
         attributes.Write(name, bytes);
-        Hold(attributes, name, value, format, bytes);
+        Forget(attributes.Scope, name);
+        if (bytes is not null) Hold(attributes, name, value, format, bytes);
     }
 
-    /// <summary>Drops the object of that name, because other bytes were written, or none are left.</summary>
-    public void Forget(string? scope, string name) => _held?.Remove((scope, name));
+    /// <summary>Drops the objects of that name, because other bytes were written, or none are left.</summary>
+    public void Forget(string? scope, string name)
+    {
+        lock (_gate) _held?.Remove((scope, name));
+    }
 
-    public void ForgetAll() => _held = null;
+    public void ForgetAll()
+    {
+        lock (_gate) _held = null;
+    }
 
     /// <summary>Writes the values that were changed in place.</summary>
     /// <param name="givesUp">Whether to drop the values that cannot be written, instead of throwing.</param>
@@ -61,13 +64,14 @@ internal sealed class TypedValues(ISessionValueSerializer serializer, Func<Sessi
     /// <exception cref="SessionLimitException">A value has become too big; others may have been written.</exception>
     public Exception? WriteChanged(bool givesUp = false)
     {
+        using var locked = _gate.EnterScope();
         if (_held is null) return null;
         Exception? first = null;
-        foreach (var ((scope, name), value) in _held)
+        foreach (var ((scope, name), held) in _held)
         {
             try
             {
-                value.WriteIfChanged(name);
+                WriteChanged(name, held);
             }
             catch (InvalidOperationException refused) when (givesUp)
             {
@@ -79,14 +83,42 @@ internal sealed class TypedValues(ISessionValueSerializer serializer, Func<Sessi
         return first;
     }
 
-    private static HeldValue<T> As<T>(string name, HeldValue held) => held as HeldValue<T> ?? throw new InvalidOperationException(
-        $"Attribute '{name}' is already used as {held.Type} in this request, so it cannot be read as {typeof(T)}.");
+    // Of several changed objects, the one that was obtained last is kept. The others are outdated then, as after a Set.
+    private static void WriteChanged(string name, List<HeldValue> held)
+    {
+        for (var at = held.Count - 1; at >= 0; at--)
+        {
+            var value = held[at];
+            if (!value.WriteIfChanged(name)) continue;
+            held.Clear();
+            held.Add(value);
+            return;
+        }
+    }
+
+    private bool TryRead<T>(SessionAttributes attributes, string name, ref ValueFormat<T> format, [MaybeNullWhen(false)] out T value)
+    {
+        value = default;
+        if (!attributes.TryRead(name, out var bytes)) return false;
+        format = format.For(bytes.Span);
+        try
+        {
+            return (value = format.Read(name, bytes.Span)) is not null;
+        }
+        catch (SessionValueException unreadable) when (isAbsent(unreadable))
+        {
+            return false;
+        }
+    }
 
     private void Hold<T>(SessionAttributes attributes, string name, T value, ValueFormat<T> format, byte[]? written)
     {
-        var isWatched = HeldValue<T>.IsWatched && attributes.MayChange;
-        if (!HeldValue<T>.IsHeld) Forget(attributes.Scope, name);
-        else (_held ??= [])[(attributes.Scope, name)] =
-            new HeldValue<T>(attributes, value, format, isWatched ? written ?? format.Write(name, value) : null);
+        if (!HeldValue<T>.IsHeld) return;
+        written = HeldValue<T>.IsWatched && attributes.MayChange ? written ?? format.Write(name, value) : null;
+        lock (_gate)
+        {
+            ref var held = ref CollectionsMarshal.GetValueRefOrAddDefault(_held ??= [], (attributes.Scope, name), out _);
+            (held ??= new(1)).Add(new HeldValue<T>(attributes, value, format, written));
+        }
     }
 }

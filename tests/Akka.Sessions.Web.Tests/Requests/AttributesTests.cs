@@ -77,13 +77,13 @@ public sealed class AttributesTests
     }
 
     [Fact]
-    public async Task Nulls_are_refused_where_they_are_given()
+    public async Task A_name_that_is_null_is_refused_where_it_is_given()
     {
         var refusals = new List<Exception>();
         await using var app = await WebApp.ServingAsync(http =>
         {
             refusals.Add(Record.Exception(() => http.Session.Set(null!, [])));
-            refusals.Add(Record.Exception(() => http.Session.Set("a", null!)));
+            refusals.Add(Record.Exception(() => http.Session.Remove(null!)));
             return Task.CompletedTask;
         });
 

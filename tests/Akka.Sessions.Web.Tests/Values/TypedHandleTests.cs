@@ -67,7 +67,8 @@ public sealed partial class TypedHandleTests
         Assert.All([unread, unwritten], error => Assert.Equal("card", error.AttributeName));
         Assert.DoesNotContain("4111", unread.ToString(), StringComparison.Ordinal);
         Assert.Equal("\"4111-1111\"", Text("card"));
-        Assert.Throws<ArgumentNullException>(() => _session.Set<Basket>("b", null!));
+        _session.Set<Basket?>("card", null);
+        Assert.Empty(_session.Names);
     }
 
     private string Text(string name) => _session.TryGetValue(name, out var bytes) ? System.Text.Encoding.UTF8.GetString(bytes.Span) : "";

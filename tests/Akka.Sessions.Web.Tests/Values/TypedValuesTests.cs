@@ -85,11 +85,10 @@ public sealed class TypedValuesTests
     });
 
     [Fact]
-    public Task One_attribute_is_not_held_as_two_types_at_once() => ServeAsync(http =>
+    public Task Another_type_gets_a_copy_with_the_changes_so_far() => ServeAsync(http =>
     {
-        http.Session.Set("b", new Basket());
-        var error = Assert.Throws<InvalidOperationException>(() => http.Session.Get<NextBasket>("b"));
-        Assert.Contains($"'b' is already used as {typeof(Basket)}", error.Message, StringComparison.Ordinal);
+        http.Session.GetOrCreate("b", () => new Basket()).Lines.Add("tea");
+        Assert.Equal(["tea"], http.Session.Get<NextBasket>("b")!.Lines);
         http.Session.Set("n", 7);
         Assert.Equal(7L, http.Session.Get<long>("n"));
     });
@@ -110,7 +109,6 @@ public sealed class TypedValuesTests
     [Fact]
     public Task Nulls_are_refused_where_they_are_given() => ServeAsync(http =>
     {
-        Assert.Throws<ArgumentNullException>(() => http.Session.Set<Basket>("b", null!));
         Assert.Throws<ArgumentNullException>(() => http.Session.GetOrCreate<Basket>("b", () => null!));
         Assert.Throws<ArgumentNullException>(() => http.Session.GetOrCreate<Basket>("b", null!));
         Assert.Throws<ArgumentNullException>(() => http.Session.Get<Basket>(null!));
