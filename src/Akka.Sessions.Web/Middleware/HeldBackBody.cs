@@ -1,43 +1,74 @@
 using System.IO.Pipelines;
 using Akka.Sessions.Node;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Akka.Sessions.Web.Middleware;
 
 /// <summary>A response body that sends nothing before the session is committed, and nothing at all if the response is refused.</summary>
-internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer answer)
-    : StreamResponseBodyFeature(new HeldBackStream(inner, answer), inner), IHttpResponseBodyFeature
+internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer answer) : IHttpResponseBodyFeature
 {
-    PipeWriter IHttpResponseBodyFeature.Writer => field ??= new HeldBackWriter(Writer, Stream);
+    private PipeWriter? _buffer;
+    private bool _isOpen;
 
-    public override async Task StartAsync(CancellationToken cancellationToken = default) =>
-        await ((HeldBackStream)Stream).OpenAsync(cancellationToken);
+    public IHttpResponseBodyFeature Inner => inner;
 
-    public override async Task SendFileAsync(string path, long offset, long? count, CancellationToken cancellationToken)
+    public Stream Stream => field ??= new HeldBackStream(inner.Stream, FlushAndOpenAsync);
+
+    public PipeWriter Writer => field ??= new HeldBackWriter(this);
+
+    private PipeWriter Buffer => _buffer ??= PipeWriter.Create(new HeldBackStream(inner.Stream, OpenAsync), new(leaveOpen: true));
+
+    public void DisableBuffering() => inner.DisableBuffering();
+
+    public Task StartAsync(CancellationToken cancellationToken = default) => OpenAsync(cancellationToken).AsTask();
+
+    public async Task SendFileAsync(string path, long offset, long? count, CancellationToken cancellationToken = default)
     {
-        // What was written before the file must be sent before it.
-        await FlushWriterAsync();
-        if (await ((HeldBackStream)Stream).OpenAsync(cancellationToken))
-            await PriorFeature!.SendFileAsync(path, offset, count, cancellationToken);
+        if (await FlushAndOpenAsync(cancellationToken)) await inner.SendFileAsync(path, offset, count, cancellationToken);
     }
 
-    public override async Task CompleteAsync()
+    public async Task CompleteAsync()
     {
-        await base.CompleteAsync();
-        await PriorFeature!.CompleteAsync();
+        await CommitAtEndAsync(exception: null);
+        await inner.CompleteAsync();
     }
 
     /// <summary>Sends what was written but not flushed. The response does not end with that, since others may still write to it.</summary>
-    public async ValueTask FlushWriterAsync()
+    public async ValueTask FlushWriterAsync(CancellationToken cancellationToken = default)
     {
-        if (Writer.UnflushedBytes > 0) await Writer.FlushAsync();
+        if (_buffer is { UnflushedBytes: > 0 }) await _buffer.FlushAsync(cancellationToken);
     }
 
-    private sealed class HeldBackStream(IHttpResponseBodyFeature inner, RequestAnswer answer) : Stream
+    // The first call commits the session and starts the response. Returns false if the body must be thrown away.
+    private async ValueTask<bool> OpenAsync(CancellationToken cancellationToken)
     {
-        private bool _isOpen;
+        if (!_isOpen)
+        {
+            await answer.CommitFirstAsync();
+            // When the response starts, callbacks of others run. Ours commits their changes (such as TempData), and may miss its level.
+            await inner.StartAsync(cancellationToken);
+            _isOpen = true;
+        }
 
+        return !answer.IsRefused;
+    }
+
+    // What the writer has must be sent before anything that is written in another way.
+    private async ValueTask<bool> FlushAndOpenAsync(CancellationToken cancellationToken)
+    {
+        await FlushWriterAsync(cancellationToken);
+        return await OpenAsync(cancellationToken);
+    }
+
+    // An empty response is not started here, so that the server can still give it a length, or turn an exception into a 500.
+    private async ValueTask CommitAtEndAsync(Exception? exception)
+    {
+        await Buffer.CompleteAsync(exception);
+        await answer.CommitFirstAsync();
+    }
+
+    private sealed class HeldBackStream(Stream inner, Func<CancellationToken, ValueTask<bool>> open) : Stream
+    {
         public override bool CanRead => false;
 
         public override bool CanSeek => false;
@@ -52,42 +83,34 @@ internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer
             set => throw new NotSupportedException();
         }
 
-        /// <summary>The first call commits the session and starts the response. Returns false if the body must be thrown away.</summary>
-        public async ValueTask<bool> OpenAsync(CancellationToken cancellationToken)
-        {
-            if (!_isOpen)
-            {
-                await answer.CommitFirstAsync();
-                // When the response starts, callbacks of others run. Ours commits their changes (such as TempData), and may miss its level.
-                await inner.StartAsync(cancellationToken);
-                _isOpen = true;
-            }
-
-            return !answer.IsRefused;
-        }
-
         public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            if (await OpenAsync(cancellationToken)) await inner.Stream.WriteAsync(buffer, cancellationToken);
+            if (await open(cancellationToken)) await inner.WriteAsync(buffer, cancellationToken);
         }
 
         public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken)
             => WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
+        // The base class would write synchronously.
+        public override IAsyncResult BeginWrite(byte[] buffer, int offset, int count, AsyncCallback? callback, object? state) =>
+            TaskToAsyncResult.Begin(WriteAsync(buffer, offset, count, CancellationToken.None), callback, state);
+
+        public override void EndWrite(IAsyncResult asyncResult) => TaskToAsyncResult.End(asyncResult);
+
         public override async Task FlushAsync(CancellationToken cancellationToken)
         {
-            if (await OpenAsync(cancellationToken)) await inner.Stream.FlushAsync(cancellationToken);
+            if (await open(cancellationToken)) await inner.FlushAsync(cancellationToken);
         }
 
         // Blocks the thread, as the server's own stream does. The server refuses synchronous writes unless the application allows them.
         public override void Write(byte[] buffer, int offset, int count)
         {
-            if (Blocking.Wait(OpenAsync(CancellationToken.None).AsTask())) inner.Stream.Write(buffer, offset, count);
+            if (Blocking.Wait(open(CancellationToken.None).AsTask())) inner.Write(buffer, offset, count);
         }
 
         public override void Flush()
         {
-            if (Blocking.Wait(OpenAsync(CancellationToken.None).AsTask())) inner.Stream.Flush();
+            if (Blocking.Wait(open(CancellationToken.None).AsTask())) inner.Flush();
         }
 
         public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
@@ -98,34 +121,39 @@ internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer
     }
 
     /// <summary>
-    /// Sends the header when it is flushed before there is a body, as the server's own writer does. A gRPC client may wait for that. The
-    /// writer of a stream does nothing then.
+    /// Does two things that the server's own writer does, and the writer of a stream does not. A flush before there is a body sends the
+    /// header, which a gRPC client may wait for. And completing the writer ends the response.
     /// </summary>
-    private sealed class HeldBackWriter(PipeWriter inner, Stream stream) : PipeWriter
+    private sealed class HeldBackWriter(HeldBackBody body) : PipeWriter
     {
-        public override bool CanGetUnflushedBytes => inner.CanGetUnflushedBytes;
+        public override bool CanGetUnflushedBytes => true;
 
-        public override long UnflushedBytes => inner.UnflushedBytes;
+        public override long UnflushedBytes => body.Buffer.UnflushedBytes;
 
-        public override void Advance(int bytes) => inner.Advance(bytes);
+        public override void Advance(int bytes) => body.Buffer.Advance(bytes);
 
-        public override Memory<byte> GetMemory(int sizeHint = 0) => inner.GetMemory(sizeHint);
+        public override Memory<byte> GetMemory(int sizeHint = 0) => body.Buffer.GetMemory(sizeHint);
 
-        public override Span<byte> GetSpan(int sizeHint = 0) => inner.GetSpan(sizeHint);
+        public override Span<byte> GetSpan(int sizeHint = 0) => body.Buffer.GetSpan(sizeHint);
 
-        public override void CancelPendingFlush() => inner.CancelPendingFlush();
+        public override void CancelPendingFlush() => body.Buffer.CancelPendingFlush();
 
-        public override void Complete(Exception? exception = null) => inner.Complete(exception);
+        // Blocks the thread, because the commit must not run while the endpoint goes on with the session.
+        public override void Complete(Exception? exception = null) => Blocking.Wait(CompleteAsync(exception).AsTask());
 
-        public override ValueTask CompleteAsync(Exception? exception = null) => inner.CompleteAsync(exception);
+        public override async ValueTask CompleteAsync(Exception? exception = null)
+        {
+            await body.CommitAtEndAsync(exception);
+            await body.Inner.Writer.CompleteAsync(exception);
+        }
 
         public override ValueTask<FlushResult> WriteAsync(ReadOnlyMemory<byte> source, CancellationToken cancellationToken = default) =>
-            inner.WriteAsync(source, cancellationToken);
+            source.IsEmpty ? FlushAsync(cancellationToken) : body.Buffer.WriteAsync(source, cancellationToken);
 
         public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
         {
-            if (inner.UnflushedBytes > 0) return await inner.FlushAsync(cancellationToken);
-            await stream.FlushAsync(cancellationToken);
+            if (UnflushedBytes > 0) return await body.Buffer.FlushAsync(cancellationToken);
+            await body.Stream.FlushAsync(cancellationToken);
             return default;
         }
     }

@@ -81,7 +81,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
         }
         finally
         {
-            if (_body is not null) context.Features.Set(_body.PriorFeature);
+            if (_body is not null) context.Features.Set(_body.Inner);
             session.EndUse();
         }
     }

@@ -1,0 +1,95 @@
+using System.Buffers;
+using Akka.Sessions.Web.Tests.Fakes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+
+namespace Akka.Sessions.Web.Tests.Responses;
+
+/// <summary>An exclusive endpoint holds its body back. The browser gets the same as from an endpoint without a session.</summary>
+public sealed class LikeKestrelTests
+{
+    // The response must end with the call, and not with the endpoint.
+    private static readonly Dictionary<string, Func<HttpResponse, Task>> Endings = new(StringComparer.Ordinal)
+    {
+        ["Complete"] = response => Task.Run(() => Unflushed(response).BodyWriter.Complete()),
+        ["Complete without a body"] = response => Task.Run(() => response.BodyWriter.Complete()),
+        ["CompleteAsync"] = response => Unflushed(response).BodyWriter.CompleteAsync().AsTask(),
+        ["CompleteAsync with an exception"] = response => response.BodyWriter.CompleteAsync(new IOException()).AsTask(),
+        ["Response.CompleteAsync"] = response => Unflushed(response).CompleteAsync(),
+        ["Response.CompleteAsync without a body"] = response => response.CompleteAsync(),
+        ["both"] = async response =>
+        {
+            await Unflushed(response).BodyWriter.CompleteAsync();
+            await response.CompleteAsync();
+        },
+        ["BeginWrite"] = async response =>
+        {
+            await Task.Factory.FromAsync(response.Body.BeginWrite, response.Body.EndWrite, "tea"u8.ToArray(), 0, 3, state: null);
+            await response.CompleteAsync();
+        },
+        ["the writer, then the stream"] = async response =>
+        {
+            await Unflushed(response).Body.WriteAsync(" and milk"u8.ToArray());
+            await response.CompleteAsync();
+        },
+    };
+
+    public static TheoryData<string> Names => [.. Endings.Keys];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public async Task The_body_and_its_end_arrive(string ending)
+    {
+        var received = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var app = await StartAsync(Endings[ending], received.Task);
+        try
+        {
+            var usual = await app.Visit().GetAsync("/usual");
+            var exclusive = await app.Visit().GetAsync("/exclusive");
+
+            Assert.Equal(
+                (usual.Status, usual.Text, usual.Headers.TransferEncodingChunked),
+                (exclusive.Status, exclusive.Text, exclusive.Headers.TransferEncodingChunked));
+            Assert.Single(app.Manager.Commits);
+        }
+        finally
+        {
+            received.SetResult();
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public async Task Nothing_of_the_body_arrives_after_a_missed_commit(string ending)
+    {
+        await using var app = await StartAsync(Endings[ending], Task.CompletedTask);
+        app.Manager.ReachesLevels = false;
+
+        Assert.True(await app.Visit().GetAsync("/exclusive") is { Status: >= 500, Text: "" });
+    }
+
+    private static HttpResponse Unflushed(HttpResponse response)
+    {
+        response.BodyWriter.Write("tea"u8);
+        return response;
+    }
+
+    private static Task<WebApp> StartAsync(Func<HttpResponse, Task> end, Task received) => WebApp.StartAsync(
+        app =>
+        {
+            app.UseAkkaSessions();
+            app.MapGet("/usual", EndAsync(end, received)).WithoutSession();
+            app.MapGet("/exclusive", http =>
+            {
+                http.Session.SetString("coupon", "used");
+                return EndAsync(end, received)(http);
+            }).WithExclusiveSession();
+        },
+        onKestrel: true);
+
+    private static RequestDelegate EndAsync(Func<HttpResponse, Task> end, Task received) => async http =>
+    {
+        await end(http.Response);
+        await received;
+    };
+}
