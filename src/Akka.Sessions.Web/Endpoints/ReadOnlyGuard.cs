@@ -1,28 +1,88 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
 namespace Akka.Sessions.Web.Endpoints;
 
-/// <summary>Stands between a read-only endpoint and its session. It refuses changes, so none of them reaches the session.</summary>
-/// <param name="onTempData">Called when the endpoint wants to change TempData, which stays as it was.</param>
-internal sealed class ReadOnlyGuard(Action onTempData)
+/// <summary>
+/// Takes the writes of a read-only endpoint, so that none of them reaches the session. A change throws where it is made. But frameworks
+/// undo changes of their own, in TempData and while the response starts. These are kept here, and only what is left of them counts.
+/// </summary>
+internal sealed class ReadOnlyGuard
 {
-    // The name that ASP.NET Core's SessionStateTempDataProvider uses. That takes all of TempData out of the session when anything of it is
-    // read, even by Peek, and puts the rest back when the response begins: too late for an exception that anyone could understand.
-    private const string TempData = "__ControllerTempData";
+    private readonly Dictionary<(string? Scope, string Name), byte[]?> _changes = [];
+    private readonly WatchedResponse _response;
+    private readonly Action _onTempData;
 
-    private bool _isTempDataTaken;
+    /// <param name="context">The request.</param>
+    /// <param name="onTempData">Called if the endpoint has wanted to change TempData, which stays as it was.</param>
+    public ReadOnlyGuard(HttpContext context, Action onTempData)
+    {
+        _onTempData = onTempData;
+        // Callbacks run in reverse order, so this one runs after those of the endpoint.
+        context.Response.OnStarting(RefuseRemainingAsync);
+        _response = new(context.Features.GetRequiredFeature<IHttpResponseFeature>());
+        context.Features.Set<IHttpResponseFeature>(_response);
+    }
 
     public static InvalidOperationException Refusal(string what) => new(
         $"The session cannot be changed here, and {what}: the endpoint is marked ReadOnlySession, or its path matches one of "
         + $"{nameof(AkkaSessionsOptions)}.{nameof(AkkaSessionsOptions.ReadOnlyPaths)}.");
 
-    public bool Hides(string? scope, string name) => _isTempDataTaken && (scope, name) is (null, TempData);
+    public IEnumerable<string> NamesIn(string? scope) => _changes.Keys.Where(key => key.Scope == scope).Select(key => key.Name);
+
+    public bool TryGetChange(string? scope, string name, out byte[]? value) => _changes.TryGetValue((scope, name), out value);
 
     /// <summary>Called in place of a write. A value of <see langword="null"/> is no attribute.</summary>
     public void Write(string? scope, string name, byte[]? value, byte[]? stored)
     {
-        // Removing what is not there is allowed: TempData does so at the end of every request.
-        if (value is null && stored is null) return;
-        if ((scope, name) is not (null, TempData)) throw Refusal($"attribute \"{name}\" was not {(value is null ? "removed" : "set")}");
-        if (value is null ? _isTempDataTaken : stored?.SequenceEqual(value) is not true) onTempData();
-        _isTempDataTaken = value is null;
+        if (value is null ? stored is null : stored?.SequenceEqual(value) is true) _changes.Remove((scope, name));
+        else if (_response.IsStarting || IsTempData(name)) _changes[(scope, name)] = value;
+        else throw Refusal(name, value);
+    }
+
+    // The names that MVC and Blazor use. MVC takes all of TempData out of the session when anything of it is read, even by Peek. Both
+    // store it when the response starts, which is too late for an exception that anyone could understand.
+    private static bool IsTempData(string name) => name is "__ControllerTempData" or "__BlazorTempData";
+
+    private static InvalidOperationException Refusal(string name, byte[]? value) =>
+        Refusal($"attribute \"{name}\" was not {(value is null ? "removed" : "set")}");
+
+    private Task RefuseRemainingAsync()
+    {
+        foreach (var ((_, name), value) in _changes)
+        {
+            if (!IsTempData(name)) throw Refusal(name, value);
+            _onTempData();
+        }
+
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Tells whether a callback of <c>OnStarting</c> runs, which the server's own feature does not.</summary>
+    private sealed class WatchedResponse(IHttpResponseFeature inner) : IHttpResponseFeature
+    {
+        public bool IsStarting { get; private set; }
+
+        public bool HasStarted => inner.HasStarted;
+
+        public int StatusCode { get => inner.StatusCode; set => inner.StatusCode = value; }
+
+        public string? ReasonPhrase { get => inner.ReasonPhrase; set => inner.ReasonPhrase = value; }
+
+        public IHeaderDictionary Headers { get => inner.Headers; set => inner.Headers = value; }
+
+        [Obsolete("As in IHttpResponseFeature.")]
+        public Stream Body { get => inner.Body; set => inner.Body = value; }
+
+        public void OnCompleted(Func<object, Task> callback, object state) => inner.OnCompleted(callback, state);
+
+        public void OnStarting(Func<object, Task> callback, object state) => inner.OnStarting(
+            async own =>
+            {
+                IsStarting = true;
+                await callback(own);
+                IsStarting = false;
+            },
+            state);
     }
 }

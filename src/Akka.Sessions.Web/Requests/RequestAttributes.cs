@@ -13,8 +13,16 @@ internal sealed class RequestAttributes(RequestSession request, string? scope) :
 
     public override IReplicatedSession? Found => request.Current;
 
-    public override bool TryRead(string name, out ReadOnlyMemory<byte> value) =>
-        base.TryRead(name, out value) && request.Guard?.Hides(Scope, name) is not true;
+    protected override IEnumerable<string> Names => request.Guard is { } guard
+        ? base.Names.Union(guard.NamesIn(Scope), StringComparer.Ordinal).Where(name => TryRead(name, out _))
+        : base.Names;
+
+    public override bool TryRead(string name, out ReadOnlyMemory<byte> value)
+    {
+        if (request.Guard is not { } guard || !guard.TryGetChange(Scope, name, out var changed)) return base.TryRead(name, out value);
+        value = changed;
+        return changed is not null;
+    }
 
     public override void Write(string name, byte[]? value)
     {
@@ -24,7 +32,7 @@ internal sealed class RequestAttributes(RequestSession request, string? scope) :
             return;
         }
 
-        if (value is not null) request.ForWriting("an attribute");
+        if (value is not null) request.ForWriting();
         base.Write(name, value);
     }
 

@@ -30,7 +30,7 @@ internal sealed class RequestEndpoint(HttpContext context, WebSessions sessions)
     public void Choose()
     {
         (_endpoint, Policy) = (context.GetEndpoint(), sessions.PolicyOf(context));
-        Guard = Policy.IsReadOnly ? Guard ?? new(sessions.TempDataUnchanged) : null;
+        Guard = Policy.IsReadOnly ? Guard ?? new(context, sessions.TempDataUnchanged) : null;
         MayHaveWritten |= !Policy.IsReadOnly;
     }
 

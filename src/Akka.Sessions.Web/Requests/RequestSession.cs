@@ -90,19 +90,19 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     public TimeSpan IdleTimeout
     {
         get => CurrentOrNew().IdleTimeout;
-        set => ForWriting("its idle timeout").IdleTimeout = value;
+        set => ForChanging("its idle timeout", value == IdleTimeout)?.IdleTimeout = value;
     }
 
     public TimeSpan AbsoluteTimeout
     {
         get => CurrentOrNew().AbsoluteTimeout;
-        set => ForWriting("its absolute timeout").AbsoluteTimeout = value;
+        set => ForChanging("its absolute timeout", value == AbsoluteTimeout)?.AbsoluteTimeout = value;
     }
 
     public string? Principal
     {
         get => Current?.Principal;
-        set => ForWriting("its principal").Principal = value;
+        set => ForChanging("its principal", value == Principal)?.Principal = value;
     }
 
     /// <summary>Whether the request must be served alone. Without a cookie there is no other request to wait for.</summary>
@@ -140,9 +140,8 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     /// <summary>For callers that read; a session that is never written to is never stored.</summary>
     public IReplicatedSession CurrentOrNew() => Current ?? _current.SetIfNone(_sessions.Manager.Create())!;
 
-    public IReplicatedSession ForWriting(string what)
+    public IReplicatedSession ForWriting()
     {
-        if (IsReadOnly) throw ReadOnlyGuard.Refusal($"{what} was not set");
         if (IsNew) ThrowIfStarted(TooLateToBegin);
         return CurrentOrNew();
     }
@@ -270,6 +269,9 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     }
 
     public void Close() => _isClosed = true;
+
+    private IReplicatedSession? ForChanging(string what, bool isSame) =>
+        !IsReadOnly ? ForWriting() : isSame ? null : throw ReadOnlyGuard.Refusal($"{what} was not set");
 
     // A new session is kept only if the browser gets its cookie. One that begins beside another notes whose it is.
     private bool MayBeKept(IReplicatedSession session)

@@ -27,12 +27,14 @@ internal abstract class SessionAttributes(TypedValues values, string? scope = nu
     {
         get
         {
-            foreach (var name in (scope is null ? Found?.Names : Found?.Scope(scope).Names)?.ToArray() ?? []) yield return name;
+            foreach (var name in Names.ToArray()) yield return name;
         }
     }
 
     /// <summary>The session that was found or begun, if any.</summary>
     public abstract IReplicatedSession? Found { get; }
+
+    protected virtual IEnumerable<string> Names => (scope is null ? Found?.Names : Found?.Scope(scope).Names) ?? [];
 
     /// <summary>The bytes of an attribute, shared by every reader on this node.</summary>
     public virtual bool TryRead(string name, out ReadOnlyMemory<byte> value)
