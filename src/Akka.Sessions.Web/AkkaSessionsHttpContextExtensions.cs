@@ -1,5 +1,6 @@
 using Akka.Sessions.Web.Plain;
 using Akka.Sessions.Web.Requests;
+using Akka.Sessions.Web.Values;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -23,6 +24,23 @@ public static class AkkaSessionsHttpContextExtensions
             + "endpoints marked WithoutSession have none.");
         (feature as RequestSession)?.CheckEndpoint();
         return feature;
+    }
+
+    /// <summary>
+    /// Begins a session, although there is nothing to store yet. It is committed with the request, and the browser gets its cookie. Call
+    /// it before the first byte of a response whose request, hub or circuit writes to the session later. It does nothing if the request has
+    /// a session. It works with <c>UseAkkaSessions()</c> and with the plain <c>UseSession()</c>.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">
+    /// There is no session yet, and the response has started or the endpoint is read-only. Or the endpoint has no session at all.
+    /// </exception>
+    public static void BeginSession(this HttpContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        // The application may have wrapped HttpContext.Session.
+        var attributes = context.Session as SessionAttributes
+            ?? new RequestAttributes((RequestSession)context.GetReplicatedSession(), scope: null);
+        attributes.Begin();
     }
 
     /// <summary>

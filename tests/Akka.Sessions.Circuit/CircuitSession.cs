@@ -28,7 +28,7 @@ internal sealed class CircuitSession(ISessionManager sessions, IHttpContextAcces
         if (request.HttpContext is not { Response.HasStarted: false } http) return null;
         if (http.GetSessionId() is null)
         {
-            http.Session.Set("begun", true);
+            http.BeginSession();
             await http.Session.CommitAsync();
         }
 

@@ -40,8 +40,13 @@ internal sealed class PlainSession(
 
     public override void Write(string name, byte[]? value)
     {
-        if (value is not null && Found is null) Begin(name, value);
+        if (value is not null && Found is null) Begin(made => made.Set(name, value));
         else base.Write(name, value);
+    }
+
+    public override void Begin()
+    {
+        if (Found is null) Begin(MarkAsBegun);
     }
 
     /// <summary>Asks the other members when the session is not here.</summary>
@@ -87,14 +92,14 @@ internal sealed class PlainSession(
         if (sessions.Options.OnMissedCommit is not MissedCommitPolicy.Log && _commits.Missed is { } missed) throw missed;
     }
 
-    private void Begin(string name, byte[] value)
+    private void Begin(Action<IReplicatedSession> write)
     {
         if (_life == PlainKey.Lives)
             throw new InvalidOperationException(
                 $"This browser's session ended {PlainKey.Lives} times within akka.sessions.tombstone-retention. It gets no other one yet.");
         var made = sessions.Manager.Create(key.IdOf(_life));
-        // Set first: if the value is refused, no session begins.
-        made.Set(name, value);
+        // First, so that no session begins if the value is refused.
+        write(made);
         if (!tryEstablish()) throw new InvalidOperationException(RequestSession.TooLateToBegin);
         if (made.IdleTimeout != timeouts.Idle) made.IdleTimeout = timeouts.Idle;
         _current.Session = made;

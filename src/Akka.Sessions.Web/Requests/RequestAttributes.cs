@@ -1,3 +1,4 @@
+using Akka.Sessions.Web.Endpoints;
 using Akka.Sessions.Web.Values;
 
 namespace Akka.Sessions.Web.Requests;
@@ -34,6 +35,11 @@ internal sealed class RequestAttributes(RequestSession request, string? scope) :
 
         if (value is not null) request.ForWriting();
         base.Write(name, value);
+    }
+
+    public override void Begin()
+    {
+        if (request.IsNew) MarkAsBegun(MayChange ? request.ForWriting() : throw ReadOnlyGuard.Refusal("no session has begun"));
     }
 
     /// <summary>Does nothing, unless a member did not answer when the request came. Then it looks for the session again.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Akka.Sessions.Model;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Sessions.Web.Values;
@@ -52,6 +53,9 @@ internal abstract class SessionAttributes(TypedValues values, string? scope = nu
         else Found!.Scope(scope).Set(name, value);
     }
 
+    /// <summary>Begins a session without attributes, if there is none.</summary>
+    public abstract void Begin();
+
     public abstract Task LoadAsync(CancellationToken cancellationToken = default);
 
     public abstract Task CommitAsync(CancellationToken cancellationToken = default);
@@ -81,5 +85,13 @@ internal abstract class SessionAttributes(TypedValues values, string? scope = nu
         // The scopes are parts of the session.
         Found?.Clear();
         values.ForgetAll();
+    }
+
+    /// <summary>A new session is stored if anything was set, even if it is removed again. This scope has no name filter.</summary>
+    protected static void MarkAsBegun(IReplicatedSession session)
+    {
+        var own = session.Scope(ReservedNames.AuthenticationScope);
+        own.Set(nameof(Begin), []);
+        own.Remove(nameof(Begin));
     }
 }
