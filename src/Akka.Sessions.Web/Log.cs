@@ -121,6 +121,12 @@ internal static partial class Log
         + "keys; all nodes keep all of them")]
     public static partial void KeyMadeAlone(this ILogger log);
 
+    [LoggerMessage(4051, LogLevel.Warning,
+        "This cluster has no Data Protection key, so a new one is created. PersistKeysToAkkaSessions() keeps keys only while a node runs, "
+        + "and what earlier keys have protected is unreadable for good. That is harmless for sign-ins and forms. If the application "
+        + "protects values that it stores, such as in a database, keep the keys elsewhere, for example with PersistKeysToFileSystem(…)")]
+    public static partial void KeysEndWithCluster(this ILogger log);
+
     [LoggerMessage(4026, LogLevel.Warning,
         "AddAkkaSessions names the section \"{Path}\", which the configuration does not have: all options keep their defaults")]
     public static partial void SectionMissing(this ILogger log, string path);

@@ -29,6 +29,7 @@ internal sealed class SharedKeyRepository(
     public void StoreElement(XElement element, string friendlyName)
     {
         var isFirst = _wasEmpty && element.Name == "key";
+        if (isFirst) log.KeysEndWithCluster();
         var text = element.ToString(SaveOptions.DisableFormatting);
         if (!Blocking.Wait(ring.AddAsync(text, isFirst, lifetime.ApplicationStopping).AsTask())) log.KeyMissed();
     }

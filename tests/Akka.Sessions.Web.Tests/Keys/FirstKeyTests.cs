@@ -42,6 +42,16 @@ public sealed class FirstKeyTests
         foreach (var application in applications) await application.DisposeAsync();
     }
 
+    [Fact]
+    public async Task The_node_that_creates_the_first_key_warns_that_keys_end_with_the_cluster()
+    {
+        await using var cluster = await KeyCluster.StartAsync(1);
+
+        await cluster.ProtectAsync(cluster.Nodes[0], "tea");
+
+        Assert.Single(cluster.Log, line => line.StartsWith("Warning 4051", StringComparison.Ordinal));
+    }
+
     private static SharedKeyRepository Repository(WebNode node) => new(
         node.Service<SharedKeyRing>(),
         new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance),
