@@ -33,8 +33,8 @@ public static class AkkaSessionsApplicationBuilderExtensions
         marker.Claim("app.UseAkkaSessions()");
         return app.Use(next =>
         {
-            SignInServices.TellIfReplaced(app.ApplicationServices);
-            UnreadSessionOptions.TellIfSet(app.ApplicationServices);
+            AuthenticationRegistration.WarnIfReplaced(app.ApplicationServices);
+            UnreadSessionOptions.WarnIfSet(app.ApplicationServices);
             return next;
         }).UseMiddleware<SessionsMiddleware>();
     }

@@ -1,5 +1,5 @@
-using Akka.Sessions.Web.Plain;
 using Akka.Sessions.Web.Requests;
+using Akka.Sessions.Web.SessionStore;
 using Akka.Sessions.Web.Values;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
@@ -58,7 +58,7 @@ public static class AkkaSessionsHttpContextExtensions
     {
         ArgumentNullException.ThrowIfNull(context);
         if (context.Features.Get<IReplicatedSessionFeature>() is { } replicated) return replicated.Id;
-        if (context.Features.Get<ISessionFeature>() is { Session: PlainSession plain }) return plain.Found?.Id;
+        if (context.Features.Get<ISessionFeature>() is { Session: StoreSession plain }) return plain.Found?.Id;
         var sessions = context.RequestServices?.GetService<WebSessions>() ?? throw new InvalidOperationException(
             "The id of a session needs builder.Services.AddAkkaSessions(), which was not called.");
         return context.Features.Get<RequestSession>()?.Id ?? SessionSearch.Guess(sessions.Manager, sessions.Cookies.Read(context));

@@ -89,7 +89,7 @@ public static class AkkaSessionsServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Keeps the tickets of cookie authentication in the cluster's sessions; the cookie has only a key. A user who signs in on one node
+    /// Keeps the tickets of cookie authentication in the cluster's sessions; the cookie has only an id. A user who signs in on one node
     /// is signed in on all, and can be signed out from any (<c>docs/signing-in.md</c>). Call it before or after <c>AddCookie</c>. It
     /// adds the sessions if <see cref="AddAkkaSessions(IServiceCollection)"/> was not called. If an option is invalid, or a scheme
     /// doesn't exist, the host doesn't start, and throws an <c>OptionsValidationException</c>.

@@ -6,7 +6,7 @@ namespace Akka.Sessions.Web;
 internal static partial class Log
 {
     /// <summary>The events that one fault of the cluster causes in every request. Their repeats are counted.</summary>
-    public static readonly int[] OfEveryRequest = [4001, 4003, 4004, 4005, 4006, 4009, 4010, 4038, 4040, 4041, 4050];
+    public static readonly int[] Throttled = [4001, 4003, 4004, 4005, 4006, 4009, 4010, 4038, 4040, 4041, 4050];
 
     /// <summary>Logs why a session did not accept the changes of a request.</summary>
     public static void ChangesRefused(this ILogger log, string session, Exception reason)
@@ -69,7 +69,7 @@ internal static partial class Log
     [LoggerMessage(4011, LogLevel.Error,
         "The session attributes of endpoint {Endpoint} were ignored: routing ran after app.UseAkkaSessions(). Call app.UseRouting() before it. "
         + "This is logged once")]
-    public static partial void EndpointUnheard(this ILogger log, string endpoint);
+    public static partial void EndpointAttributesIgnored(this ILogger log, string endpoint);
 
     [LoggerMessage(4012, LogLevel.Error,
         "Sessions do not get a new id when a user signs in, although RotateIdAtSignIn is set: {Service} was registered after "

@@ -33,7 +33,7 @@ internal readonly record struct SessionBinding(CarriedCookie Cookie, CarriedCook
     public SessionId? IdToFollow => IdState is not IdState.Kept ? null : Cookie.IsMoved ? Cookie.Id : Chosen.IsMoved ? Chosen.Id : null;
 
     /// <summary>Whether something may have to be done before the endpoint runs, depending on who is signed in.</summary>
-    public bool NeedsUser => SignIn is SignInState.None && (HasBoth || IdToFollow is not null || ChangesIdAtArrival(isOwner: false));
+    public bool NeedsUser => SignIn is SignInState.None && (HasBoth || IdToFollow is not null || ChangesIdBeforeEndpoint(isOwner: false));
 
     private bool IsNextChosen => Next.Weight > Cookie.Weight;
 
@@ -43,7 +43,7 @@ internal readonly record struct SessionBinding(CarriedCookie Cookie, CarriedCook
     /// Whether the cookie <c>.signed-in</c> asks for another id now. It is kept for later if it may be meant for a session that was not found.
     /// </summary>
     /// <param name="isOwner">The user has signed in to the session that was found; <see langword="null"/> if no user is known.</param>
-    public bool ChangesIdAtArrival(bool? isOwner)
+    public bool ChangesIdBeforeEndpoint(bool? isOwner)
     {
         // The user's ticket may be unanswered, too.
         var isUnanswered = Cookie.State is CookieState.Unanswered || Next.State is CookieState.Unanswered;

@@ -39,7 +39,7 @@ internal enum FormerTicket
 
 internal enum TicketStep
 {
-    /// <summary>The ticket keeps its key.</summary>
+    /// <summary>The ticket keeps its id.</summary>
     Renew,
 
     /// <summary>A new ticket is stored, and the former one ends.</summary>

@@ -26,7 +26,7 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
     private readonly SentTokens _sent = new(clock, options.CookieGrace);
 
     /// <summary>Reads what the request's cookies say about its session. They may hold anything.</summary>
-    public CookiesOfRequest Read(HttpContext context)
+    public RequestCookies Read(HttpContext context)
     {
         var request = context.Request;
         var texts = SessionCookiesOf(request);
@@ -40,10 +40,10 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
         }
 
         var hasMark = options.RotateIdAtSignIn && request.Cookies.ContainsKey(_markName);
-        var unsought = new SessionBinding(first, next is null ? default : _content.Read(next), hasMark);
-        return unsought.Chosen.Id is null
-            ? new(unsought, sessions, Tokens: null, (texts.Length > 0 ? texts[0] : next)?.Length)
-            : new(unsought, sessions, TokensOfRequest.Read(request.Cookies, _name), RefusedLength: null);
+        var initial = new SessionBinding(first, next is null ? default : _content.Read(next), hasMark);
+        return initial.Chosen.Id is null
+            ? new(initial, sessions, Tokens: null, (texts.Length > 0 ? texts[0] : next)?.Length)
+            : new(initial, sessions, RequestTokens.Read(request.Cookies, _name), RefusedLength: null);
     }
 
     /// <summary>Whether the browser may get the cookie. Not before the visitor has consented, if the application requires that.</summary>
@@ -70,18 +70,18 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
     }
 
     /// <summary>A token isn't deleted when every member has its commit, because another response may have replaced it meanwhile.</summary>
-    public void SendToken(HttpContext context, SessionId id, SessionToken commit, TokensOfRequest? carried)
+    public void SendToken(HttpContext context, SessionId id, SessionToken commit, RequestTokens? carried)
     {
         var (token, underWay, copy) = _sent.Note(id, commit);
         var at = carried?.IndexOf(token.Incarnation) ?? -1;
-        if (at < 0 && carried?.Tokens is { Count: TokensOfRequest.MaxTokens } kept)
+        if (at < 0 && carried?.Tokens is { Count: RequestTokens.MaxTokens } kept)
         {
             foreach (var oldest in carried.NamesOf(kept[0].Incarnation)) Delete(context, oldest);
         }
 
         var attributes = Attributes(context);
         attributes.MaxAge = options.TokenLifetime;
-        var (name, number) = (TokensOfRequest.NameOf(_name, token.Incarnation), token.Number.ToString(CultureInfo.InvariantCulture));
+        var (name, number) = (RequestTokens.NameOf(_name, token.Incarnation), token.Number.ToString(CultureInfo.InvariantCulture));
         Append(context, name, number, attributes);
         if (underWay?.Number > (at < 0 ? 0 : carried!.Tokens[at].Number)) Append(context, $"{name}-{copy}", number, attributes);
     }
@@ -127,12 +127,12 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
     }
 }
 
-/// <param name="Unsought">The state before any session is looked for.</param>
+/// <param name="Initial">The state before any session is looked for.</param>
 /// <param name="Sessions">All session cookies. A browser sends one for every path and domain that fits.</param>
 /// <param name="Tokens">The tokens, if there are any.</param>
 /// <param name="RefusedLength">The length of a cookie that names no session, if no other does either.</param>
-internal readonly record struct CookiesOfRequest(
-    SessionBinding Unsought, CarriedCookie[] Sessions, TokensOfRequest? Tokens, int? RefusedLength)
+internal readonly record struct RequestCookies(
+    SessionBinding Initial, CarriedCookie[] Sessions, RequestTokens? Tokens, int? RefusedLength)
 {
-    public bool NamesSeveral => Sessions.Length + (Unsought.Next.Id is null ? 0 : 1) > 1;
+    public bool NamesSeveral => Sessions.Length + (Initial.Next.Id is null ? 0 : 1) > 1;
 }

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Options;
 namespace Akka.Sessions.Web.Health;
 
 /// <summary>
-/// Notices that several nodes answer at the same address and that each is alone, such as replicas that .NET Aspire starts behind its proxy.
-/// Visitors then lose their session whenever another node answers. A lone node that gets an unknown session holds a file open, whose name
+/// Notices that several nodes serve the same address and that each is alone, such as replicas that .NET Aspire starts behind its proxy.
+/// Visitors then lose their session whenever another node responds. A lone node that gets an unknown session holds a file open, whose name
 /// stands for the address that the browser has asked, and looks for such files of others.
 /// </summary>
 internal sealed class LoneNodes(
@@ -20,13 +20,13 @@ internal sealed class LoneNodes(
     ILogger<LoneNodes> log)
     : IDisposable
 {
-    // Anyone can send unknown sessions, and each look reads a folder.
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    // Anyone can send unknown sessions, and each check reads a folder.
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private FileStream? _sign;
+    private FileStream? _lockFile;
     private string _address = "";
-    private long _lookedAt;
+    private long _checkedAt;
     private bool _hasLogged;
 
     /// <summary>Returns the address that other lone nodes serve, too; <see langword="null"/> if none is known.</summary>
@@ -34,7 +34,7 @@ internal sealed class LoneNodes(
     {
         get
         {
-            lock (_lock) return _sign is not null && IsAlone && AreOthersThere(_sign.Name) ? _address : null;
+            lock (_lock) return _lockFile is not null && IsAlone && AreOthersThere(_lockFile.Name) ? _address : null;
         }
     }
 
@@ -43,40 +43,40 @@ internal sealed class LoneNodes(
     /// <summary>Called when a browser has named a session that this node does not know.</summary>
     public void OnUnknownSession(HttpContext http)
     {
-        if (AddressBefore(http) is not { } address) return;
+        if (ProxyAddress(http) is not { } address) return;
         lock (_lock)
         {
-            if (_lookedAt != 0 && clock.GetElapsedTime(_lookedAt) < Pause) return;
-            _lookedAt = clock.GetTimestamp();
+            if (_checkedAt != 0 && clock.GetElapsedTime(_checkedAt) < CheckInterval) return;
+            _checkedAt = clock.GetTimestamp();
             if (!IsAlone) return;
-            Sign(address);
+            HoldLockFile(address);
         }
 
         if (SharedAddress is not null && !Interlocked.Exchange(ref _hasLogged, true)) log.AloneBesideOthers(address);
     }
 
-    public void Dispose() => _sign?.Dispose();
+    public void Dispose() => _lockFile?.Dispose();
 
-    // Two processes share an address only if something stands before them, which has another port.
-    private static string? AddressBefore(HttpContext http)
+    // Two processes share an address only if a proxy with another port stands before them.
+    private static string? ProxyAddress(HttpContext http)
     {
         var (host, own) = (http.Request.Host, http.Connection.LocalPort);
         var port = host.Port ?? (http.Request.IsHttps ? 443 : 80);
         return !host.HasValue || own == 0 || own == port ? null : $"{host.Host.ToLowerInvariant()}:{port}";
     }
 
-    private void Sign(string address)
+    private void HoldLockFile(string address)
     {
         if (address == _address) return;
-        _sign?.Dispose();
-        (_sign, _address) = (null, address);
+        _lockFile?.Dispose();
+        (_lockFile, _address) = (null, address);
         var (application, cookie) = ($"{environment.ApplicationName}\n{environment.EnvironmentName}", options.Value.Cookie.Name);
         var meaning = $"{Environment.UserName}\n{application}\n{cookie}\n{address}";
         var key = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(meaning)).AsSpan(0, 16));
         var path = Path.Combine(Path.GetTempPath(), $"akka-sessions-{key}.{Guid.NewGuid():N}");
         try
         {
-            _sign = new(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
+            _lockFile = new(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

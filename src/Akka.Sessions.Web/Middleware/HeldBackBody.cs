@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Akka.Sessions.Web.Middleware;
 
 /// <summary>A response body that sends nothing before the session is committed, and nothing at all if the response is refused.</summary>
-internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer answer) : IHttpResponseBodyFeature
+internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, ResponseCommitter committer) : IHttpResponseBodyFeature
 {
     private PipeWriter? _buffer;
     private bool _isOpen;
@@ -44,13 +44,13 @@ internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer
     {
         if (!_isOpen)
         {
-            await answer.CommitFirstAsync();
+            await committer.CommitFirstAsync();
             // When the response starts, callbacks of others run. Ours commits their changes (such as TempData), and may miss its level.
             await inner.StartAsync(cancellationToken);
             _isOpen = true;
         }
 
-        return !answer.IsRefused;
+        return !committer.IsRefused;
     }
 
     // What the writer has must be sent before anything that is written in another way.
@@ -64,7 +64,7 @@ internal sealed class HeldBackBody(IHttpResponseBodyFeature inner, RequestAnswer
     private async ValueTask CommitAtEndAsync(Exception? exception)
     {
         await Buffer.CompleteAsync(exception);
-        await answer.CommitFirstAsync();
+        await committer.CommitFirstAsync();
     }
 
     private sealed class HeldBackStream(Stream inner, Func<CancellationToken, ValueTask<bool>> open) : Stream

@@ -29,15 +29,15 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
         var session = context.Features.Get<RequestSession>();
         session?.ChooseEndpoint();
         session ??= new(context, sessions);
-        return session.NeedsLease ? ServeAloneAsync(context, session) : ServeAsync(context, session);
+        return session.NeedsLease ? ServeExclusivelyAsync(context, session) : ServeAsync(context, session);
     }
 
-    private async Task ServeAloneAsync(HttpContext context, RequestSession session)
+    private async Task ServeExclusivelyAsync(HttpContext context, RequestSession session)
     {
         using var lease = await TryAcquireAsync(context, session);
         if (lease is null)
         {
-            RequestAnswer.Refuse(context.Response);
+            ResponseCommitter.Refuse(context.Response);
             return;
         }
 
@@ -75,19 +75,19 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
         context.Features.Set<IReplicatedSessionFeature>(session);
         // The endpoint and the lookup are known now, and the commits and the response must follow the same policy.
         session.Commits.Policy = session.OnMissedCommit;
-        var answer = new RequestAnswer(context, session, sessions);
-        answer.Register();
-        if (session.Binding.NeedsUser) await ArriveAsync(context, session);
-        await answer.RunAsync(next);
+        var committer = new ResponseCommitter(context, session, sessions);
+        committer.Register();
+        if (session.Binding.NeedsUser) await ReconcileAsync(context, session);
+        await committer.RunAsync(next);
     }
 
     // The page after a sign-in may send several requests at once. Without a known user each would choose another id, so they take turns.
-    private async Task ArriveAsync(HttpContext context, RequestSession session)
+    private async Task ReconcileAsync(HttpContext context, RequestSession session)
     {
         var takesTurn = session is { Binding: { HasMark: true, Next.Id: null }, IsNew: false, NeedsLease: false };
         using var lease = takesTurn ? await TryAcquireAsync(context, session) : null;
         if (takesTurn) await session.Search.RunAsync(context.RequestAborted);
-        await session.IdChange.ArriveAsync(await SignedInPerson.InAsync(context));
+        await session.IdChange.ReconcileAsync(await UserFingerprint.InAsync(context));
         lease?.LastCommit = session.LastCommit?.Token;
     }
 

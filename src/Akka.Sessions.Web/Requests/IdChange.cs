@@ -28,7 +28,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         if (request.Current is { IsNew: false } session)
         {
             request.Values.WriteChanged();
-            return await ChangeAsync(session, person: null, cancellationToken);
+            return await ChangeAsync(session, user: null, cancellationToken);
         }
 
         // No browser has the id of a new session yet, so nobody can have planted it.
@@ -37,18 +37,18 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
     }
 
     /// <summary>Called before the endpoint runs, if the state needs to know who is signed in.</summary>
-    public async ValueTask ArriveAsync(List<SignedInPerson> persons)
+    public async ValueTask ReconcileAsync(List<UserFingerprint> users)
     {
         var standIn = Binding.HasBoth ? request.Next : null;
-        var isOwn = Binding.HasMark && persons.Exists(person => person.Owns(standIn));
+        var isOwn = Binding.HasMark && users.Exists(user => user.Owns(standIn));
         try
         {
-            foreach (var person in persons) await FollowAsync(person);
+            foreach (var user in users) await FollowAsync(user);
             // A sign-in that has failed leaves no mark, but may have written who the user is.
-            if (Binding.ChangesIdAtArrival(persons.Count == 0 ? null : persons.Exists(person => person.Owns(request.Current)))
-                || (SignedInPerson.IsIn(standIn) && StandIn.IsFor(standIn!, Binding.Cookie.Id, request.Current!)))
+            if (Binding.ChangesIdBeforeEndpoint(users.Count == 0 ? null : users.Exists(user => user.Owns(request.Current)))
+                || (UserFingerprint.IsIn(standIn) && StandIn.IsFor(standIn!, Binding.Cookie.Id, request.Current!)))
             {
-                await ChangeForAsync(persons.FirstOrDefault());
+                await ChangeForAsync(users.FirstOrDefault());
             }
 
             await TakeStandInAsync(isOwn);
@@ -63,18 +63,18 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         }
     }
 
-    /// <summary>Called before somebody signs in; without a person if that is not known.</summary>
+    /// <summary>Called before somebody signs in; without a user if that is not known.</summary>
     /// <exception cref="SessionsStoppedException">This node can no longer change the id, and the id must not stay.</exception>
-    public async ValueTask SignInAsync(SignedInPerson? person, bool isFromOtherSite)
+    public async ValueTask SignInAsync(UserFingerprint? user, bool isFromOtherSite)
     {
         request.WriteValues();
-        await FollowAsync(person);
-        var isOwner = person?.Owns(request.Current) is true;
-        var changesId = Binding.ChangesIdAtSignIn(hasOtherOwner: !isOwner && SignedInPerson.IsIn(request.Current));
-        (request.Person, Binding) = (person, Binding.SigningIn(isFromOtherSite));
-        if (changesId) await ChangeForAsync(person);
+        await FollowAsync(user);
+        var isOwner = user?.Owns(request.Current) is true;
+        var changesId = Binding.ChangesIdAtSignIn(hasOtherOwner: !isOwner && UserFingerprint.IsIn(request.Current));
+        (request.User, Binding) = (user, Binding.SigningIn(isFromOtherSite));
+        if (changesId) await ChangeForAsync(user);
         // The session has begun or got its id in this request.
-        else if (!isOwner && request.Current is { IsNew: false } session) SignedInPerson.Note(session, person, sessions.Log);
+        else if (!isOwner && request.Current is { IsNew: false } session) UserFingerprint.Note(session, user, sessions.Log);
         // The request may not have reached the middleware.
         await TakeStandInAsync(isOwn: false);
     }
@@ -82,7 +82,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
     /// <summary>Called when a scheme without a cookie signs out, so that the user's next sign-in there counts as one.</summary>
     public void SignOut()
     {
-        if (request.Current is { } session) SignedInPerson.Note(session, person: null, sessions.Log);
+        if (request.Current is { } session) UserFingerprint.Note(session, user: null, sessions.Log);
     }
 
     /// <summary>For <see cref="IReplicatedSessionFeature.InvalidateAsync"/>.</summary>
@@ -94,7 +94,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         var receipt = unfound ?? RequestCommits.Nothing(request.CommitLevel);
         try
         {
-            if (session is { IsNew: false }) receipt = Commits.Judge(session.Id, await session.InvalidateAsync(level, cancellationToken));
+            if (session is { IsNew: false }) receipt = Commits.Check(session.Id, await session.InvalidateAsync(level, cancellationToken));
             // Whoever has planted an id must not be able to end the session that has followed it.
             else if (request.Former is FormerSession.Moved) receipt = Commits.Unreached(request.Former, receipt);
             if (session is { IsNew: false } || request.Former is FormerSession.Moved or FormerSession.Unanswered) Binding = Binding.Ended();
@@ -117,12 +117,12 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
     }
 
     // A session in the cookie ".next" may have been planted. So only what this request or this user has written comes along.
-    private async ValueTask FollowAsync(SignedInPerson? person)
+    private async ValueTask FollowAsync(UserFingerprint? user)
     {
-        if (await FindOwnAsync(Binding.IdToFollow, person) is not { } own) return;
+        if (await FindOwnAsync(Binding.IdToFollow, user) is not { } own) return;
         var present = request.Current;
         if (present?.Id == own.Id) own = present;
-        else if (present is not null && (present.IsNew || person!.Owns(present))) StandIn.Copy(present, own, present.IsNew, Commits);
+        else if (present is not null && (present.IsNew || user!.Owns(present))) StandIn.Copy(present, own, present.IsNew, Commits);
         GoOnWith(own);
     }
 
@@ -135,51 +135,51 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
             var isUnfound = cookie.State is CookieState.Unanswered || cookie.Former is FormerSession.Invalidated;
             if (!isUnfound || cookie.Id is not { } id) continue;
             var end = await sessions.Manager.InvalidateAsync(id, level, cancellationToken);
-            end = end is { IsSatisfied: false, Token: null } ? Commits.Unreached(cookie.Former, end) : Commits.Judge(id, end);
+            end = end is { IsSatisfied: false, Token: null } ? Commits.Unreached(cookie.Former, end) : Commits.Check(id, end);
             if (receipt is not { IsSatisfied: false }) receipt = end;
         }
 
         return receipt;
     }
 
-    private async ValueTask ChangeForAsync(SignedInPerson? person)
+    private async ValueTask ChangeForAsync(UserFingerprint? user)
     {
         if (request.Current is not { } session) return;
         var hadChanges = session.HasChanges;
         try
         {
-            await ChangeAsync(session, person, CancellationToken.None);
+            await ChangeAsync(session, user, CancellationToken.None);
         }
         catch (SessionLimitException over)
         {
             // The id must change even if the session's changes are refused. They are dropped by now, so the second attempt has none.
             Commits.GiveUp(session, over);
-            await ChangeAsync(session, person: null, CancellationToken.None);
+            await ChangeAsync(session, user: null, CancellationToken.None);
         }
         catch (SessionEndedException ended)
         {
             // Another request has ended the session, so nobody can share it.
             if (hadChanges) Commits.GiveUp(session, ended);
-            if (await FindOwnAsync(session.Id, person) is { } moved) GoOnWith(moved);
+            if (await FindOwnAsync(session.Id, user) is { } moved) GoOnWith(moved);
         }
     }
 
-    private async ValueTask<CommitReceipt> ChangeAsync(IReplicatedSession session, SignedInPerson? person, CancellationToken cancellation)
+    private async ValueTask<CommitReceipt> ChangeAsync(IReplicatedSession session, UserFingerprint? user, CancellationToken cancellation)
     {
         var former = session.Id;
         try
         {
             if (session.IsEnded && await FindAsync(former) is { EndReason: SessionEndReason.Moved } moved)
-                return await GoOnAfterMoveAsync(session, moved, person, cancellation);
-            SignedInPerson.Note(session, person, sessions.Log);
+                return await GoOnAfterMoveAsync(session, moved, user, cancellation);
+            UserFingerprint.Note(session, user, sessions.Log);
             // Nothing would show that somebody has signed in to this stand-in, so it must not join a session whose id may be planted.
-            if (person is null) StandIn.Detach(session);
+            if (user is null) StandIn.Detach(session);
             if (Binding.Next.State is CookieState.Unanswered) StandIn.Expect(session, sessions.Log);
-            var receipt = await (person is null ? session.RotateIdAsync(cancellation) : session.RotateIdForAsync(person.Hash));
-            Commits.Judge(session.Id, receipt);
+            var receipt = await (user is null ? session.RotateIdAsync(cancellation) : session.RotateIdForAsync(user.Hash));
+            Commits.Check(session.Id, receipt);
             // If another node has chosen another id at the same moment, the session may be somebody else's.
             if (await FindAsync(former) is { EndedFor: not null } change && change.NewId != session.Id)
-                GoOnWith(await FindOwnAsync(session.Id, person) ?? throw new SessionEndedException(SessionEndReason.Moved));
+                GoOnWith(await FindOwnAsync(session.Id, user) ?? throw new SessionEndedException(SessionEndReason.Moved));
             Binding = Binding.IdChanged(receipt.IsSatisfied);
             if (!receipt.IsSatisfied) sessions.Log.IdChangeMissed(session.Id.ToString());
             return receipt;
@@ -193,15 +193,15 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
 
     // Another request has changed the id since this one found the session. Mostly this is the second click on a login.
     private async ValueTask<CommitReceipt> GoOnAfterMoveAsync(
-        IReplicatedSession session, SessionLookup moved, SignedInPerson? person, CancellationToken cancellationToken)
+        IReplicatedSession session, SessionLookup moved, UserFingerprint? user, CancellationToken cancellationToken)
     {
         var level = request.LevelOf(request.CommitLevel);
         Binding = Binding.Lost();
-        if (await FindOwnAsync(moved.NewId, person) is { } own)
+        if (await FindOwnAsync(moved.NewId, user) is { } own)
         {
             // The changes follow the session to its new id.
-            var receipt = Commits.Judge(own.Id, await session.CommitAsync(level, cancellationToken));
-            GoOnWith(await FindOwnAsync(own.Id, person) ?? own);
+            var receipt = Commits.Check(own.Id, await session.CommitAsync(level, cancellationToken));
+            GoOnWith(await FindOwnAsync(own.Id, user) ?? own);
             return receipt;
         }
 
@@ -211,18 +211,18 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         StandIn.Copy(session, copy, overwrites: true, Commits);
         if (copy.IdleTimeout != session.IdleTimeout) copy.IdleTimeout = session.IdleTimeout;
         if (copy.AbsoluteTimeout != session.AbsoluteTimeout) copy.AbsoluteTimeout = session.AbsoluteTimeout;
-        SignedInPerson.Note(copy, person, sessions.Log);
+        UserFingerprint.Note(copy, user, sessions.Log);
         request.Current = copy;
-        return Commits.Judge(copy.Id, await copy.CommitAsync(level, cancellationToken));
+        return Commits.Check(copy.Id, await copy.CommitAsync(level, cancellationToken));
     }
 
     // Follows the changes of an id to its living session, and returns that only if the user has signed in to it.
-    private async ValueTask<IReplicatedSession?> FindOwnAsync(SessionId? id, SignedInPerson? person)
+    private async ValueTask<IReplicatedSession?> FindOwnAsync(SessionId? id, UserFingerprint? user)
     {
-        for (var changes = 0; person is not null && id is { } present && changes <= MaxChangesFollowed; changes++)
+        for (var changes = 0; user is not null && id is { } present && changes <= MaxChangesFollowed; changes++)
         {
             var lookup = await FindAsync(present);
-            if (person.Owns(lookup.Session)) return lookup.Session;
+            if (user.Owns(lookup.Session)) return lookup.Session;
             id = lookup.NewId;
         }
 

@@ -5,7 +5,7 @@ namespace Akka.Sessions.Web.Requests;
 /// <summary>The commits of one request: the result of the last one, and the first miss, which the policy has to handle.</summary>
 internal sealed class RequestCommits(WebSessions sessions)
 {
-    private bool _hasThrownOfStop;
+    private bool _hasThrownStopped;
 
     /// <summary>What a miss does to the response.</summary>
     public MissedCommitPolicy Policy { get; set; } = sessions.Options.OnMissedCommit;
@@ -32,7 +32,7 @@ internal sealed class RequestCommits(WebSessions sessions)
     {
         try
         {
-            Judge(session.Id, await session.CommitAsync(level, cancellationToken));
+            Check(session.Id, await session.CommitAsync(level, cancellationToken));
             return null;
         }
         catch (Exception refused)
@@ -41,13 +41,13 @@ internal sealed class RequestCommits(WebSessions sessions)
         {
             GiveUp(session, refused);
             var isSilentLoss = refused is SessionsStoppedException && Policy is MissedCommitPolicy.Log;
-            if (isSilentLoss && !Interlocked.Exchange(ref _hasThrownOfStop, true)) throw;
+            if (isSilentLoss && !Interlocked.Exchange(ref _hasThrownStopped, true)) throw;
             return refused is SessionsStoppedException or SessionLimitException ? null : refused;
         }
     }
 
     /// <summary>Notes a receipt. If the commit missed its level, the policy decides.</summary>
-    public CommitReceipt Judge(SessionId id, CommitReceipt receipt)
+    public CommitReceipt Check(SessionId id, CommitReceipt receipt)
     {
         if (Note(id, receipt).IsSatisfied) return receipt;
         return Miss($"The session did not reach commit level {receipt.Level}: {receipt.Missing.Count} nodes do not have it yet.", receipt);

@@ -44,7 +44,7 @@ internal sealed class RequestEndpoint(HttpContext context, WebSessions sessions)
 
     /// <summary>Called where the endpoint begins to use the session.</summary>
     /// <exception cref="InvalidOperationException">The endpoint relies on being served alone, but was chosen too late for that.</exception>
-    public void ThrowIfNotAlone()
+    public void ThrowIfNotExclusive()
     {
         if (FindLate() is not { } late || late.Metadata.GetMetadata<ExclusiveSessionAttribute>() is null) return;
         throw new InvalidOperationException(
@@ -58,7 +58,7 @@ internal sealed class RequestEndpoint(HttpContext context, WebSessions sessions)
         if (_endpoint is not null || context.GetEndpoint() is not { } endpoint) return null;
         _endpoint = endpoint;
         if (!endpoint.Metadata.Any(SessionPolicy.IsAttribute)) return null;
-        if (sessions.IsFirstTime(nameof(Log.EndpointUnheard))) sessions.Log.EndpointUnheard(endpoint.DisplayName ?? "(without a name)");
+        if (sessions.IsFirstTime(nameof(Log.EndpointAttributesIgnored))) sessions.Log.EndpointAttributesIgnored(endpoint.DisplayName ?? "(without a name)");
         return endpoint;
     }
 }

@@ -29,7 +29,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         (_context, _sessions) = (context, sessions);
         _endpoint = new(context, sessions);
         Carried = sessions.Cookies.Read(context);
-        Binding = Carried.Unsought;
+        Binding = Carried.Initial;
         Commits = new(sessions);
         Values = sessions.NewValues();
         _current = new(Values, isRunning: false);
@@ -61,12 +61,12 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
 
     public RequestCommits Commits { get; }
 
-    public CookiesOfRequest Carried { get; }
+    public RequestCookies Carried { get; }
 
     public SessionBinding Binding { get; set; }
 
     /// <summary>Who signs in with this request.</summary>
-    public SignedInPerson? Person { get; set; }
+    public UserFingerprint? User { get; set; }
 
     /// <summary>The session that the cookie <c>.next</c> names.</summary>
     public IReplicatedSession? Next { get; set; }
@@ -166,7 +166,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     {
         if (_isClosed) return;
         if (_endpoint.IsOutdated) UpdatePolicy();
-        _endpoint.ThrowIfNotAlone();
+        _endpoint.ThrowIfNotExclusive();
     }
 
     public void LogLateEndpoint() => _endpoint.FindLate();
@@ -284,9 +284,9 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
             return false;
         }
 
-        if (!session.HasChanges || !Binding.KeepsCookie || (Binding.SignIn is not SignInState.None && Person is null)) return true;
+        if (!session.HasChanges || !Binding.KeepsCookie || (Binding.SignIn is not SignInState.None && User is null)) return true;
         if (Binding.Cookie is { State: CookieState.Unanswered, Id: { } former }) StandIn.Note(session, former, _sessions.Log);
-        if (Person is not null) SignedInPerson.Note(session, Person, _sessions.Log);
+        if (User is not null) UserFingerprint.Note(session, User, _sessions.Log);
         return true;
     }
 }

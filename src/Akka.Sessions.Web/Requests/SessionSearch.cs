@@ -7,10 +7,10 @@ namespace Akka.Sessions.Web.Requests;
 internal readonly struct SessionSearch(RequestSession request, WebSessions sessions)
 {
     /// <summary>The session that lives as far as this node knows without asking others, or else the first.</summary>
-    public static SessionId? Guess(ISessionManager manager, CookiesOfRequest carried) =>
-        (carried.NamesSeveral ? carried.Sessions.Append(carried.Unsought.Next).Select(cookie => cookie.Id) : []).FirstOrDefault(
+    public static SessionId? Guess(ISessionManager manager, RequestCookies carried) =>
+        (carried.NamesSeveral ? carried.Sessions.Append(carried.Initial.Next).Select(cookie => cookie.Id) : []).FirstOrDefault(
             id => id is not null && manager.FindAsync(id.Value).AsTask() is { IsCompletedSuccessfully: true, Result.Session: not null })
-        ?? carried.Unsought.Chosen.Id;
+        ?? carried.Initial.Chosen.Id;
 
     /// <summary>Finds the request's session. After a sign-in or an end, the ids in the cookies no longer count.</summary>
     public ValueTask RunAsync(CancellationToken cancellationToken) => request.Binding switch

@@ -13,14 +13,14 @@ internal static class StandIn
     private const string Expected = "expects-stand-in-for";
 
     public static void Note(IReplicatedSession standIn, SessionId former, ILogger log) =>
-        SignedInPerson.TrySet(standIn, For, HashOf(former), log);
+        UserFingerprint.TrySet(standIn, For, HashOf(former), log);
 
     public static void Detach(IReplicatedSession standIn) => ScopeOf(standIn).Remove(For);
 
     /// <summary>Called before a session gets another id, while its stand-in may be on a node that doesn't answer.</summary>
     public static void Expect(IReplicatedSession former, ILogger log)
     {
-        if (!ScopeOf(former).TryGetValue(Expected, out _)) SignedInPerson.TrySet(former, Expected, HashOf(former.Id), log);
+        if (!ScopeOf(former).TryGetValue(Expected, out _)) UserFingerprint.TrySet(former, Expected, HashOf(former.Id), log);
     }
 
     public static bool IsFor(IReplicatedSession standIn, SessionId? id, IReplicatedSession former) =>
@@ -51,7 +51,7 @@ internal static class StandIn
                 if (from.TryGetValue(name, out var value)) to.Set(name, value.ToArray());
             }
 
-            foreach (var scope in from.ScopeNames.Where(scope => scope != SignedInPerson.ScopeName))
+            foreach (var scope in from.ScopeNames.Where(scope => scope != UserFingerprint.ScopeName))
             {
                 foreach (var name in from.Scope(scope).Names.Where(name => overwrites || !to.Scope(scope).TryGetValue(name, out _)))
                 {
@@ -65,7 +65,7 @@ internal static class StandIn
         }
     }
 
-    private static ISessionScope ScopeOf(IReplicatedSession session) => session.Scope(SignedInPerson.ScopeName);
+    private static ISessionScope ScopeOf(IReplicatedSession session) => session.Scope(UserFingerprint.ScopeName);
 
     private static byte[] HashOf(SessionId? id) => Encoding.ASCII.GetBytes($"{id}");
 }

@@ -41,7 +41,7 @@ internal sealed class WebSessions(
 
     public LoneNodes LoneNodes => loneNodes;
 
-    public ILogger Log => field ??= repeated.Counting(log, Web.Log.OfEveryRequest);
+    public ILogger Log => field ??= repeated.Counting(log, Web.Log.Throttled);
 
     public TypedValues NewValues() => new(serializer, CountsAsAbsent);
 

@@ -9,7 +9,7 @@ namespace Akka.Sessions.Web.Setup;
 internal static class UnreadSessionOptions
 {
     /// <summary>Logs those that would make a difference. To be called when the pipeline is built.</summary>
-    public static void TellIfSet(IServiceProvider services)
+    public static void WarnIfSet(IServiceProvider services)
     {
         var sessions = services.GetRequiredService<WebSessions>();
         var unread = string.Join(", ", Unread(services.GetRequiredService<IOptions<SessionOptions>>().Value, sessions.Options));

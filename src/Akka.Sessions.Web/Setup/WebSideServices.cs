@@ -1,11 +1,11 @@
-using Akka.Sessions.Hosting;
 using Akka.Sessions.BackupCache;
+using Akka.Sessions.Hosting;
 using Akka.Sessions.Node;
+using Akka.Sessions.Web.BackupCache;
 using Akka.Sessions.Web.Circuits;
 using Akka.Sessions.Web.Health;
-using Akka.Sessions.Web.BackupCache;
-using Akka.Sessions.Web.Plain;
 using Akka.Sessions.Web.Requests;
+using Akka.Sessions.Web.SessionStore;
 using Akka.Sessions.Web.SigningIn;
 using Akka.Sessions.Web.Values;
 using Microsoft.AspNetCore.Components.Server.Circuits;
@@ -39,19 +39,19 @@ internal static class WebSideServices
         services.AddHealthChecks()
             .AddCheck<ReadyCheck>(SessionHealthChecks.Ready, tags: [SessionHealthChecks.ReadyTag])
             .AddCheck<LiveCheck>(SessionHealthChecks.Live, tags: [SessionHealthChecks.LiveTag]);
-        services.AddSingleton<CircuitHandler, CircuitsAtStop>();
+        services.AddSingleton<CircuitHandler, CircuitShutdownHandler>();
         services.AddOptions();
         services.AddOneSetOfOptions();
-        services.AddPlainSessions();
-        services.AddSignInService();
+        services.AddSessionStore();
+        services.DecorateAuthentication();
     }
 
     // UseSession() resolves its store when the pipeline is built. Before that, nobody can tell that it was called.
-    private static void AddPlainSessions(this IServiceCollection services)
+    private static void AddSessionStore(this IServiceCollection services)
         => services.Replace(ServiceDescriptor.Transient<ISessionStore>(static provider =>
         {
-            provider.GetRequiredService<WebSideMarker>().Claim(WebSideMarker.PlainWay);
-            return new PlainSessionStore(provider.GetRequiredService<WebSessions>(), provider.GetRequiredService<TimeProvider>());
+            provider.GetRequiredService<WebSideMarker>().Claim(WebSideMarker.UseSession);
+            return new ReplicatedSessionStore(provider.GetRequiredService<WebSessions>(), provider.GetRequiredService<TimeProvider>());
         }));
 
     // AkkaSessionsOptions derive from SessionsOptions. The manager reads the same instance, with what AddSessionManager configured.

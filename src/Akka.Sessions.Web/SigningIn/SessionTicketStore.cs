@@ -11,7 +11,8 @@ namespace Akka.Sessions.Web.SigningIn;
 
 /// <summary>
 /// Stores the tickets of cookie authentication, each in a session of its own, as <see cref="TicketDecision"/> says. Each sign-in creates a
-/// ticket with a new key, so a stolen copy of the former cookie is worthless. The former ticket stays until the response leaves.
+/// ticket with a new id, so a stolen copy of the former cookie is worthless. The former ticket stays until the response leaves.
+/// <see cref="ITicketStore"/> calls the id of a ticket its key.
 /// </summary>
 internal sealed class SessionTicketStore(
     WebSessions sessions, WebSideMarker marker, TimeProvider clock, IOptions<AkkaSessionTicketsOptions> options)
@@ -27,12 +28,12 @@ internal sealed class SessionTicketStore(
     /// <summary>Cookie authentication also calls this if the browser has a ticket that was not found.</summary>
     public async Task<string> StoreAsync(AuthenticationTicket ticket, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        var tickets = TicketsOfRequest.Of(httpContext);
-        var former = tickets.CarriedFor(ticket.AuthenticationScheme)?.Key;
-        var key = await Stored.AddAsync(ticket, former, cancellationToken);
-        GiveUpAtResponse(httpContext, former, key, TicketStep.Replace);
-        tickets[key].Times = TicketTimes.Of(ticket.Properties);
-        return key;
+        var tickets = TicketRequestState.Of(httpContext);
+        var former = tickets.CarriedFor(ticket.AuthenticationScheme)?.Id;
+        var id = await Stored.AddAsync(ticket, former, cancellationToken);
+        GiveUpAtResponse(httpContext, former, id, TicketStep.Replace);
+        tickets[id].Times = TicketTimes.Of(ticket.Properties);
+        return id;
     }
 
     public Task<AuthenticationTicket?> RetrieveAsync(string key) => RetrieveAsync(key, CancellationToken.None);
@@ -43,7 +44,7 @@ internal sealed class SessionTicketStore(
     /// <summary>Returns the ticket with the times by which cookie authentication decides whether to renew the browser's cookie.</summary>
     public async Task<AuthenticationTicket?> RetrieveAsync(string key, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        var noted = TicketsOfRequest.Of(httpContext)[key];
+        var noted = TicketRequestState.Of(httpContext)[key];
         if (await ReadAsync(key, noted, cancellationToken) is not { } ticket) return null;
         if (TicketTimes.Of(ticket.Properties) is not { } stored) return ticket;
         var now = clock.GetUtcNow();
@@ -63,23 +64,23 @@ internal sealed class SessionTicketStore(
         if (step is TicketStep.Renew) await RenewAsync(former!, ticket, read: default, cancellationToken);
         if (step is not TicketStep.Replace) return;
         throw new InvalidOperationException(
-            "A ticket cannot be renewed for another principal: whoever knew its key could be signed in as somebody else. Sign in anew.");
+            "A ticket cannot be renewed for another principal: whoever knew its id could be signed in as somebody else. Sign in anew.");
     }
 
     /// <summary>Cookie authentication also calls this for a sign-in if somebody is signed in already, or was until this request.</summary>
     public async Task RenewAsync(string key, AuthenticationTicket ticket, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        var (noted, cause) = (TicketsOfRequest.Of(httpContext)[key], SignInService.Cause);
-        var former = await Stored.FindAsync(noted.Key, cancellationToken);
+        var (noted, cause) = (TicketRequestState.Of(httpContext)[key], SessionAuthenticationService.Cause);
+        var former = await Stored.FindAsync(noted.Id, cancellationToken);
         // If the application's own authentication service hides sign-ins from us, other claims may mean one.
         if (!marker.SeesSignIns && former is not null && TicketContent.Read(former)?.Principal.HasSameClaimsAs(ticket.Principal) != true)
             cause = TicketCause.SignIn;
-        var step = TicketDecision.For(cause, noted.Key is null ? FormerTicket.None : StateOf(former), IsOfSameUser(former, ticket));
+        var step = TicketDecision.For(cause, noted.Id is null ? FormerTicket.None : StateOf(former), IsOfSameUser(former, ticket));
         noted.Times = TicketTimes.Of(ticket.Properties);
         noted.IsRefused = step is TicketStep.Refuse
             || (step is TicketStep.Renew && !await RenewAsync(former!, ticket, noted.Identity, cancellationToken));
         if (step is TicketStep.Renew or TicketStep.Refuse) return;
-        var follower = await Stored.AddAsync(ticket, noted.Key, cancellationToken);
+        var follower = await Stored.AddAsync(ticket, noted.Id, cancellationToken);
         if (step is TicketStep.Retire)
         {
             TicketContent.NoteFollower(former!, follower, sessions.Log);
@@ -93,8 +94,8 @@ internal sealed class SessionTicketStore(
             return;
         }
 
-        GiveUpAtResponse(httpContext, noted.Key, follower, step);
-        (noted.Key, noted.Identity) = (follower, default);
+        GiveUpAtResponse(httpContext, noted.Id, follower, step);
+        (noted.Id, noted.Identity) = (follower, default);
     }
 
     public Task RemoveAsync(string key) => RemoveAsync(key, CancellationToken.None);
@@ -103,9 +104,9 @@ internal sealed class SessionTicketStore(
 
     public async Task RemoveAsync(string key, HttpContext httpContext, CancellationToken cancellationToken)
     {
-        var noted = TicketsOfRequest.Of(httpContext)[key];
-        var session = SignInService.Cause is TicketCause.SignOut ? await Stored.FindAsync(noted.Key, cancellationToken) : null;
-        (noted.End, noted.Key) = (await Stored.EndAsync(noted.Key, cancellationToken), null);
+        var noted = TicketRequestState.Of(httpContext)[key];
+        var session = SessionAuthenticationService.Cause is TicketCause.SignOut ? await Stored.FindAsync(noted.Id, cancellationToken) : null;
+        (noted.End, noted.Id) = (await Stored.EndAsync(noted.Id, cancellationToken), null);
         // The response with a follower's cookie may reach the browser after this one.
         foreach (var follower in TicketContent.FollowersOf(session)) await Stored.EndAsync(follower, cancellationToken);
     }
@@ -113,8 +114,8 @@ internal sealed class SessionTicketStore(
     /// <summary>Called after a sign-out, because cookie authentication removes only a ticket that it has found.</summary>
     public async Task ConfirmSignOutAsync(HttpContext context, string? scheme)
     {
-        if (TicketsOfRequest.Of(context).CarriedFor(scheme) is not { } noted) return;
-        if (noted.Key is not null) (noted.End, noted.Key) = (await Stored.EndAsync(noted.Key, CancellationToken.None), null);
+        if (TicketRequestState.Of(context).CarriedFor(scheme) is not { } noted) return;
+        if (noted.Id is not null) (noted.End, noted.Id) = (await Stored.EndAsync(noted.Id, CancellationToken.None), null);
         if (noted.End is not { IsSatisfied: false } end || sessions.Options.OnMissedCommit is MissedCommitPolicy.Log) return;
         // Only the middleware can refuse the response. Elsewhere the miss is just logged.
         (context.Features.Get<ISessionFeature>() as RequestSession)?.Commits.Miss($"The sign-out missed level {end.Level}.", end);
@@ -139,15 +140,15 @@ internal sealed class SessionTicketStore(
         && ((options.Value.NameOf(ticket.Principal) is { } name && session.Principal == name)
             || (TicketContent.Read(session) is { } present && present.Principal.HasSameSubjectAs(ticket.Principal)));
 
-    private async Task<AuthenticationTicket?> ReadAsync(string key, RequestTicket noted, CancellationToken cancellationToken)
+    private async Task<AuthenticationTicket?> ReadAsync(string id, TicketState noted, CancellationToken cancellationToken)
     {
-        if (await Stored.FindAsync(key, cancellationToken) is not { } session) return null;
+        if (await Stored.FindAsync(id, cancellationToken) is not { } session) return null;
         // The browser has this ticket now, so only somebody else would still bring the former one. A node that has stopped leaves that to
         // others.
         if (TicketContent.TakeFormer(session) is { } former)
         {
             // After a double click the former ticket has two followers. A sign-out with this one must end the other.
-            foreach (var follower in TicketContent.FollowersOf(await Stored.FindAsync(former, cancellationToken)).Where(own => own != key))
+            foreach (var follower in TicketContent.FollowersOf(await Stored.FindAsync(former, cancellationToken)).Where(own => own != id))
                 TicketContent.NoteFollower(session, follower, sessions.Log);
             if (await Stored.TryCommitAsync(session, cancellationToken)) await Stored.GiveUpAsync(former, isAtOnce: true);
         }

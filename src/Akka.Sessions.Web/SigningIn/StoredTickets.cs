@@ -8,16 +8,16 @@ internal sealed class StoredTickets(WebSessions sessions, TimeProvider clock, Ak
 {
     public async Task<IReplicatedSession?> FindAsync(string? text, CancellationToken cancellationToken)
     {
-        if (TicketKey.Parse(text) is not { } key) return null;
-        var found = await sessions.Manager.FindAsync(key.Id, tokens: null, cancellationToken);
+        if (TicketId.Parse(text) is not { } ticketId) return null;
+        var found = await sessions.Manager.FindAsync(ticketId.Session, tokens: null, cancellationToken);
         // Waits for the commit that created the ticket, but only if the ticket is missing: a later renewal is no reason to wait.
-        if (found is { Session: null, EndReason: null } && key.Token is { } token)
-            found = await sessions.Manager.FindAsync(key.Id, [token], cancellationToken);
+        if (found is { Session: null, EndReason: null } && ticketId.Token is { } token)
+            found = await sessions.Manager.FindAsync(ticketId.Session, [token], cancellationToken);
         if (found is { Session: null, EndReason: null, IsCertain: false }) sessions.Log.TicketUnanswered();
         return found.Session;
     }
 
-    /// <summary>Stores a new ticket, and returns its key. The former ticket doesn't count against the limit.</summary>
+    /// <summary>Stores a new ticket, and returns its id. The former ticket doesn't count against the limit.</summary>
     public async Task<string> AddAsync(AuthenticationTicket ticket, string? former, CancellationToken cancellationToken)
     {
         var session = sessions.Manager.Create();
@@ -26,14 +26,14 @@ internal sealed class StoredTickets(WebSessions sessions, TimeProvider clock, Ak
         var receipt = Note(session.Id, await session.CommitAsync(options.CommitLevel, cancellationToken));
         if (!receipt.IsSatisfied && sessions.Options.OnMissedCommit is not MissedCommitPolicy.Log)
         {
-            // Nobody will get its key.
+            // Nobody will get its id.
             await session.InvalidateAsync(CommitLevel.None, cancellationToken);
             throw new MissedCommitException($"The sign-in missed commit level {receipt.Level}; nobody was signed in.", receipt, null);
         }
 
-        var ended = await TicketLimit.EndSurplusAsync(sessions.Manager, session, TicketKey.Parse(former)?.Id, options, cancellationToken);
+        var ended = await TicketLimit.EndSurplusAsync(sessions.Manager, session, TicketId.Parse(former)?.Session, options, cancellationToken);
         if (ended > 0) sessions.Log.OldestTicketsEnded(ended, session.Id.ToString());
-        return new TicketKey(session.Id, receipt.Token).ToText();
+        return new TicketId(session.Id, receipt.Token).ToText();
     }
 
     /// <returns>False if the ticket has ended, or this node has stopped.</returns>
@@ -58,23 +58,23 @@ internal sealed class StoredTickets(WebSessions sessions, TimeProvider clock, Ak
     }
 
     /// <summary>Ends a ticket, also one that this node can't find.</summary>
-    public async Task<CommitReceipt?> EndAsync(string? text, CancellationToken cancellationToken) => TicketKey.Parse(text) is { } key
-        ? Note(key.Id, await sessions.Manager.InvalidateAsync(key.Id, options.CommitLevel, cancellationToken))
+    public async Task<CommitReceipt?> EndAsync(string? text, CancellationToken cancellationToken) => TicketId.Parse(text) is { } ticketId
+        ? Note(ticketId.Session, await sessions.Manager.InvalidateAsync(ticketId.Session, options.CommitLevel, cancellationToken))
         : null;
 
     /// <summary>Ends a ticket, or lets it end soon. If this node has stopped, the first use of the next ticket ends it.</summary>
-    public async Task GiveUpAsync(string? key, bool isAtOnce)
+    public async Task GiveUpAsync(string? ticketId, bool isAtOnce)
     {
         var grace = sessions.Options.CookieGrace;
         try
         {
-            if (isAtOnce) await EndAsync(key, CancellationToken.None);
-            else if (await FindAsync(key, CancellationToken.None) is { } session && TicketContent.Retire(session, grace))
+            if (isAtOnce) await EndAsync(ticketId, CancellationToken.None);
+            else if (await FindAsync(ticketId, CancellationToken.None) is { } session && TicketContent.Retire(session, grace))
                 await TryCommitAsync(session, CancellationToken.None);
         }
         catch (SessionsStoppedException)
         {
-            sessions.Log.NodeStopped($"{TicketKey.Parse(key)?.Id}");
+            sessions.Log.NodeStopped($"{TicketId.Parse(ticketId)?.Session}");
         }
     }
 

@@ -13,9 +13,9 @@ namespace Akka.Sessions.Web.SigningIn;
 internal static class TicketContent
 {
     /// <summary>The full name of the attribute <see cref="Ticket"/> in a session. Only sessions with a ticket have it.</summary>
-    public const string KeptName = $"akka.scope.{ScopeName}/{Ticket}";
+    public const string FullAttributeName = $"akka.scope.{ScopeName}/{Ticket}";
 
-    private const string ScopeName = SignedInPerson.ScopeName;
+    private const string ScopeName = UserFingerprint.ScopeName;
     private const string Ticket = "ticket";
     private const string Times = "times";
     private const string Retired = "retired";
@@ -70,11 +70,11 @@ internal static class TicketContent
 
     public static bool IsRetired(IReplicatedSession session) => session.Scope(ScopeName).TryGetValue(Retired, out _);
 
-    /// <summary>Notes the key of the ticket that this one follows, until <see cref="TakeFormer"/>.</summary>
-    public static void NoteFormer(IReplicatedSession session, string key) =>
-        session.Scope(ScopeName).Set(Former, Encoding.ASCII.GetBytes(key));
+    /// <summary>Notes the id of the ticket that this one follows, until <see cref="TakeFormer"/>.</summary>
+    public static void NoteFormer(IReplicatedSession session, string ticketId) =>
+        session.Scope(ScopeName).Set(Former, Encoding.ASCII.GetBytes(ticketId));
 
-    /// <summary>Returns the key of the former ticket at the first use of this one, and later null.</summary>
+    /// <summary>Returns the id of the former ticket at the first use of this one, and later null.</summary>
     public static string? TakeFormer(IReplicatedSession session)
     {
         var scope = session.Scope(ScopeName);
@@ -83,14 +83,14 @@ internal static class TicketContent
         return Encoding.ASCII.GetString(former.Span);
     }
 
-    /// <summary>Notes the key of a ticket that follows this one. A sign-out with this ticket ends that one, too.</summary>
-    public static void NoteFollower(IReplicatedSession session, string key, ILogger log) =>
-        SignedInPerson.TrySet(session, $"{Follower}{TicketKey.Parse(key)?.Id}", Encoding.ASCII.GetBytes(key), log);
+    /// <summary>Notes the id of a ticket that follows this one. A sign-out with this ticket ends that one, too.</summary>
+    public static void NoteFollower(IReplicatedSession session, string ticketId, ILogger log) =>
+        UserFingerprint.TrySet(session, $"{Follower}{TicketId.Parse(ticketId)?.Session}", Encoding.ASCII.GetBytes(ticketId), log);
 
     public static IEnumerable<string> FollowersOf(IReplicatedSession? session) =>
         from name in session?.Scope(ScopeName).Names ?? []
         where name.StartsWith(Follower, StringComparison.Ordinal)
-        select session!.Scope(ScopeName).TryGetValue(name, out var key) ? Encoding.ASCII.GetString(key.Span) : "";
+        select session!.Scope(ScopeName).TryGetValue(name, out var ticketId) ? Encoding.ASCII.GetString(ticketId.Span) : "";
 
     public static AuthenticationTicket? Read(IReplicatedSession session) => Read(session, out _);
 

@@ -5,15 +5,15 @@ using Microsoft.AspNetCore.Http;
 namespace Akka.Sessions.Web.SigningIn;
 
 /// <summary>
-/// Adds two things to the authentication cookie that cookie authentication does not know: the ticket's new key, if this request has
-/// replaced the key, and the times of the ticket. If a browser missed the response that renewed its cookie, it brings the former times, and
+/// Adds two things to the authentication cookie that cookie authentication does not know: the ticket's new id, if this request has
+/// replaced the id, and the times of the ticket. If a browser missed the response that renewed its cookie, it brings the former times, and
 /// gets another cookie.
 /// </summary>
 internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket> inner, string scheme, IHttpContextAccessor request)
     : ISecureDataFormat<AuthenticationTicket>
 {
     // A constant of CookieAuthenticationHandler since its first release; cookies of all releases carry it.
-    private const string KeyClaim = "Microsoft.AspNetCore.Authentication.Cookies-SessionId";
+    private const string IdClaim = "Microsoft.AspNetCore.Authentication.Cookies-SessionId";
 
     public string Protect(AuthenticationTicket data) => Completed(data) is { } ticket ? inner.Protect(ticket) : "";
 
@@ -26,9 +26,9 @@ internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket>
     // Null if the ticket has ended. Since the request came, the browser may have got the cookie of another one.
     private AuthenticationTicket? Completed(AuthenticationTicket data)
     {
-        if (request.HttpContext is not { } context || data.Principal.FindFirst(KeyClaim) is not { } claim) return data;
-        if (TicketsOfRequest.Of(context)[claim.Value] is not { IsRefused: false, Key: { } key } noted) return null;
-        var identity = new ClaimsIdentity([new(KeyClaim, key, ClaimValueTypes.String, claim.Issuer)], claim.Subject?.AuthenticationType);
+        if (request.HttpContext is not { } context || data.Principal.FindFirst(IdClaim) is not { } claim) return data;
+        if (TicketRequestState.Of(context)[claim.Value] is not { IsRefused: false, Id: { } ticketId } noted) return null;
+        var identity = new ClaimsIdentity([new(IdClaim, ticketId, ClaimValueTypes.String, claim.Issuer)], claim.Subject?.AuthenticationType);
         var properties = data.Properties.Clone();
         noted.Times?.WriteTo(properties);
         return new(new ClaimsPrincipal(identity), properties, data.AuthenticationScheme);
@@ -36,8 +36,8 @@ internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket>
 
     private AuthenticationTicket? Noted(AuthenticationTicket? data)
     {
-        if (request.HttpContext is not { } context || data?.Principal.FindFirst(KeyClaim) is not { } claim) return data;
-        var noted = TicketsOfRequest.Of(context)[claim.Value];
+        if (request.HttpContext is not { } context || data?.Principal.FindFirst(IdClaim) is not { } claim) return data;
+        var noted = TicketRequestState.Of(context)[claim.Value];
         (noted.Scheme, noted.Times) = (scheme, TicketTimes.Of(data.Properties));
         return data;
     }

@@ -18,7 +18,7 @@ internal static class TicketLimit
         string? after = null;
         do
         {
-            var page = await manager.ListAsync(after, PageSize, principal, TicketContent.KeptName, cancellationToken);
+            var page = await manager.ListAsync(after, PageSize, principal, TicketContent.FullAttributeName, cancellationToken);
             tickets.AddRange(page.Sessions);
             after = page.Next;
         }

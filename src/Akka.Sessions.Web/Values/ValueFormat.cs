@@ -15,7 +15,7 @@ internal abstract class ValueFormat<T>
     }
 
     /// <summary>Returns the form in which these bytes were written, which may be another one.</summary>
-    public ValueFormat<T> For(ReadOnlySpan<byte> bytes) => IsJson && PlainValues.FormatOf<T>(bytes) is { } plain ? plain : this;
+    public ValueFormat<T> For(ReadOnlySpan<byte> bytes) => IsJson && BuiltInFormats.FormatOf<T>(bytes) is { } plain ? plain : this;
 
     public byte[] Write(string name, T value)
     {

@@ -2,16 +2,16 @@ using Akka.Sessions.Web.Requests;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Session;
 
-namespace Akka.Sessions.Web.Plain;
+namespace Akka.Sessions.Web.SessionStore;
 
 /// <summary>
 /// Offers the same sessions through ASP.NET Core's own <c>UseSession()</c>, which has its own cookie and commits when the pipeline has
 /// ended. It can't return a receipt or change an id, so there is no <see cref="IReplicatedSessionFeature"/>.
 /// </summary>
-internal sealed class PlainSessionStore(WebSessions sessions, TimeProvider clock) : ISessionStore
+internal sealed class ReplicatedSessionStore(WebSessions sessions, TimeProvider clock) : ISessionStore
 {
     public ISession Create(
         string sessionKey, TimeSpan idleTimeout, TimeSpan ioTimeout, Func<bool> tryEstablishSession, bool isNewSessionKey) =>
-        new PlainSession(
+        new StoreSession(
             sessions, sessions.NewValues(), new(sessionKey), new(idleTimeout, ioTimeout, clock), tryEstablishSession, isNewSessionKey);
 }

@@ -1,4 +1,4 @@
-using Akka.Sessions.Web.Plain;
+using Akka.Sessions.Web.SessionStore;
 using Akka.Sessions.Web.Tests.Fakes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Akka.Sessions.Web.Tests.Requests;
 
 /// <summary>ASP.NET Core's own UseSession() over the same sessions: what it can and what it cannot.</summary>
-public sealed class PlainSessionTests
+public sealed class SessionStoreTests
 {
     [Fact]
     public async Task It_commits_when_the_pipeline_has_ended_and_the_cookie_holds_no_id()
@@ -180,7 +180,7 @@ public sealed class PlainSessionTests
         app.Manager.UnknownGate = new TaskCompletionSource().Task;
 
         var reading = browser.GetAsync(path);
-        await Eventually.TrueAsync(() => app.Manager.Searches.Count >= PlainKey.Lives);
+        await Eventually.TrueAsync(() => app.Manager.Searches.Count >= StoreSessionKey.Generations);
         answer.SetResult();
 
         Assert.Equal("written", (await reading.WaitAsync(TimeSpan.FromMinutes(1))).Text);

@@ -12,9 +12,9 @@ namespace Akka.Sessions.Web.SigningIn;
 /// <summary>
 /// Wraps the application's authentication. Before somebody is signed in, the session gets another id (session fixation; OWASP ASVS 3.2.1),
 /// and by then no reachable member accepts the old one. This works for every scheme, and also if authentication runs before the sessions,
-/// as it does for visitors who come back from another site to sign in. The ticket gets another key in the same way, from its store.
+/// as it does for visitors who come back from another site to sign in. The ticket gets another id in the same way, from its store.
 /// </summary>
-internal sealed class SignInService(IAuthenticationService inner, WebSessions sessions, WebSideMarker marker) : IAuthenticationService
+internal sealed class SessionAuthenticationService(IAuthenticationService inner, WebSessions sessions, WebSideMarker marker) : IAuthenticationService
 {
     // The schemes whose tickets are being checked. There may be several, because one can forward to another.
     private static readonly AsyncLocal<string[]?> Checked = new();
@@ -45,10 +45,10 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
         var changesId = sessions.Options.RotateIdAtSignIn && cause is not TicketCause.Renewal
             && scheme != IdentityConstants.TwoFactorUserIdScheme;
         // After the start of the response, authentication cannot send its cookie either, and reports that.
-        var session = changesId && !marker.IsPlain && !context.Response.HasStarted ? await SessionOfAsync(context) : null;
+        var session = changesId && !marker.UsesSessionStore && !context.Response.HasStarted ? await SessionOfAsync(context) : null;
         try
         {
-            if (session is not null) await ChangeIdAsync(context, session, usedScheme, SignedInPerson.Of(usedScheme, principal));
+            if (session is not null) await ChangeIdAsync(context, session, usedScheme, UserFingerprint.Of(usedScheme, principal));
             RunningCause.Value = cause;
             await inner.SignInAsync(context, scheme, principal, properties);
         }
@@ -65,7 +65,7 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
         await inner.SignOutAsync(context, scheme, properties);
         if (context.RequestServices?.GetService<IAuthenticationSchemeProvider>() is not { } schemes) return;
         if (await (scheme is null ? schemes.GetDefaultSignOutSchemeAsync() : schemes.GetSchemeAsync(scheme)) is not { } used) return;
-        if (!SignedInPerson.IsCookie(used)) (context.Features.Get<ISessionFeature>() as RequestSession)?.IdChange.SignOut();
+        if (!UserFingerprint.IsCookie(used)) (context.Features.Get<ISessionFeature>() as RequestSession)?.IdChange.SignOut();
         else if (context.RequestServices.GetService<SessionTicketStore>() is { } store) await store.ConfirmSignOutAsync(context, used.Name);
     }
 
@@ -76,24 +76,24 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
     private static bool IsFromOtherSite(HttpRequest request) =>
         request.Headers["Sec-Fetch-Site"] is [var site] ? site == "cross-site" : request.HasFormContentType;
 
-    private static async Task ChangeIdAsync(HttpContext context, RequestSession session, string? scheme, SignedInPerson? person)
+    private static async Task ChangeIdAsync(HttpContext context, RequestSession session, string? scheme, UserFingerprint? user)
     {
-        if (await OnlyIssuesTokensAsync(context, scheme, person, session)) return;
+        if (await OnlyIssuesTokensAsync(context, scheme, user, session)) return;
         // A browser that has hung up would never get the new id.
         context.RequestAborted.ThrowIfCancellationRequested();
-        await session.IdChange.SignInAsync(person, IsFromOtherSite(context.Request));
+        await session.IdChange.SignInAsync(user, IsFromOtherSite(context.Request));
         // Nobody is signed in by a request that fails anyway.
         if (session.OnMissedCommit is not MissedCommitPolicy.Log && session.Commits.Missed is { } missed) throw missed;
     }
 
     // Bearer tokens and OpenIddict use SignInAsync to issue tokens. That signs nobody in if the user is signed in already.
     private static async Task<bool> OnlyIssuesTokensAsync(
-        HttpContext context, string? scheme, SignedInPerson? person, RequestSession session)
+        HttpContext context, string? scheme, UserFingerprint? user, RequestSession session)
     {
-        if (person is null || scheme is null || Checked.Value is not null) return false;
-        if (await SchemesOf(context).GetSchemeAsync(scheme) is not { } used || SignedInPerson.IsCookie(used)) return false;
-        return person.Owns(session.Current)
-            || (await SignedInPerson.InAsync(context)).Exists(present => present.Principal.HasSameSubjectAs(person.Principal));
+        if (user is null || scheme is null || Checked.Value is not null) return false;
+        if (await SchemesOf(context).GetSchemeAsync(scheme) is not { } used || UserFingerprint.IsCookie(used)) return false;
+        return user.Owns(session.Current)
+            || (await UserFingerprint.InAsync(context)).Exists(present => present.Principal.HasSameSubjectAs(user.Principal));
     }
 
     // Some applications store the request's own ticket again, because they keep tokens in it. Nobody signs in by that, and other requests
@@ -122,7 +122,7 @@ internal sealed class SignInService(IAuthenticationService inner, WebSessions se
         context.Features.Set(session);
         context.Response.OnStarting(() =>
         {
-            if (context.Features.Get<ISessionFeature>() is null) new ResponseCookies(context, sessions).Write(session, hasFailed: false);
+            if (context.Features.Get<ISessionFeature>() is null) new ResponseCookieWriter(context, sessions).Write(session, hasFailed: false);
             return Task.CompletedTask;
         });
         return session;

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Akka.Sessions.Web.Requests;
 
 /// <summary>Sends the cookies that a <see cref="SessionBinding"/> asks for, with their route, and the token of the last commit.</summary>
-internal readonly struct ResponseCookies(HttpContext context, WebSessions sessions)
+internal readonly struct ResponseCookieWriter(HttpContext context, WebSessions sessions)
 {
     /// <summary>Called last before the header leaves: the browser does not learn what becomes of the session later.</summary>
     public void Write(RequestSession request, bool hasFailed)

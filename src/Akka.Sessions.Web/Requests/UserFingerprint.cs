@@ -12,10 +12,10 @@ using Microsoft.Extensions.Logging;
 namespace Akka.Sessions.Web.Requests;
 
 /// <summary>
-/// The person who signed in when a session got its present id, as a one-way hash in the session. If somebody comes with the former id and
-/// signs in as the same person, with the same scheme, the session is proven to be theirs.
+/// The user who signed in when a session got its present id, as a one-way hash in the session. If somebody comes with the former id and
+/// signs in as the same user, with the same scheme, the session is proven to be theirs.
 /// </summary>
-internal sealed class SignedInPerson
+internal sealed class UserFingerprint
 {
     public const string ScopeName = ReservedNames.AuthenticationScope;
 
@@ -24,14 +24,14 @@ internal sealed class SignedInPerson
     // Each sign-in has an attribute of its own, too. So it shows if two users have signed in to one session on different nodes at once.
     private const string OwnPrefix = "person-";
 
-    private SignedInPerson(byte[] hash, ClaimsPrincipal principal) => (Hash, Principal) = (hash, principal);
+    private UserFingerprint(byte[] hash, ClaimsPrincipal principal) => (Hash, Principal) = (hash, principal);
 
     public byte[] Hash { get; }
 
     public ClaimsPrincipal Principal { get; }
 
     /// <summary>Returns null if there are no claims.</summary>
-    public static SignedInPerson? Of(string? scheme, ClaimsPrincipal? principal)
+    public static UserFingerprint? Of(string? scheme, ClaimsPrincipal? principal)
     {
         if (principal is null || !principal.Claims.Any()) return null;
         var text = new StringBuilder();
@@ -51,30 +51,30 @@ internal sealed class SignedInPerson
     }
 
     /// <summary>Returns who is signed in: by the default scheme first, and then by each cookie scheme.</summary>
-    public static async Task<List<SignedInPerson>> InAsync(HttpContext context)
+    public static async Task<List<UserFingerprint>> InAsync(HttpContext context)
     {
-        List<SignedInPerson> persons = [];
-        if (context.RequestServices.GetService<IAuthenticationSchemeProvider>() is not { } schemes) return persons;
+        List<UserFingerprint> users = [];
+        if (context.RequestServices.GetService<IAuthenticationSchemeProvider>() is not { } schemes) return users;
         var usual = await schemes.GetDefaultAuthenticateSchemeAsync();
         var all = await schemes.GetAllSchemesAsync();
         foreach (var scheme in all.Where(IsCookie).Prepend(usual).OfType<AuthenticationScheme>().Distinct())
         {
-            if (Of(scheme.Name, (await context.AuthenticateAsync(scheme.Name)).Principal) is { } person) persons.Add(person);
+            if (Of(scheme.Name, (await context.AuthenticateAsync(scheme.Name)).Principal) is { } user) users.Add(user);
         }
 
-        return persons;
+        return users;
     }
 
     public static bool IsCookie(AuthenticationScheme scheme) => scheme.HandlerType.IsAssignableTo(typeof(CookieAuthenticationHandler));
 
     /// <summary>Replaces the hash in the session. The former user's is removed even if no other can be stored.</summary>
-    public static void Note(IReplicatedSession session, SignedInPerson? person, ILogger log)
+    public static void Note(IReplicatedSession session, UserFingerprint? user, ILogger log)
     {
         var scope = session.Scope(ScopeName);
         foreach (var name in scope.Names.Where(name => name.StartsWith(Name, StringComparison.Ordinal)).ToArray()) scope.Remove(name);
-        if (person is null) return;
-        var own = SHA256.HashData([.. Encoding.ASCII.GetBytes(session.Id.Value), .. person.Hash]);
-        if (TrySet(session, Name, person.Hash, log)) TrySet(session, OwnPrefix + Convert.ToHexStringLower(own, 0, 12), person.Hash, log);
+        if (user is null) return;
+        var own = SHA256.HashData([.. Encoding.ASCII.GetBytes(session.Id.Value), .. user.Hash]);
+        if (TrySet(session, Name, user.Hash, log)) TrySet(session, OwnPrefix + Convert.ToHexStringLower(own, 0, 12), user.Hash, log);
     }
 
     /// <returns>False if the attribute would exceed a limit of the session.</returns>
@@ -94,7 +94,7 @@ internal sealed class SignedInPerson
 
     public static bool IsIn(IReplicatedSession? session) => session?.Scope(ScopeName).TryGetValue(Name, out _) is true;
 
-    /// <summary>Whether this person has signed in to the session, and nobody else has at the same time or since.</summary>
+    /// <summary>Whether this user has signed in to the session, and nobody else has at the same time or since.</summary>
     public bool Owns(IReplicatedSession? session)
     {
         if (session?.Scope(ScopeName) is not { } scope || !IsOwn(Name)) return false;

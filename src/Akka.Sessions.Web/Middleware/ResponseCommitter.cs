@@ -9,7 +9,7 @@ namespace Akka.Sessions.Web.Middleware;
 /// When a commit missed its level, <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides what is sent; a response that reports an error
 /// itself (400 and above) is left as it is, and so is an error page.
 /// </summary>
-internal sealed class RequestAnswer(HttpContext context, RequestSession session, WebSessions sessions)
+internal sealed class ResponseCommitter(HttpContext context, RequestSession session, WebSessions sessions)
 {
     private const string MemoryKey = "akka.sessions.max-memory";
     private const string EventStream = "text/event-stream";
@@ -23,7 +23,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
     private bool _hasFailed;
 
     // The miss after which the response was sent anyway.
-    private MissedCommitException? _judged;
+    private MissedCommitException? _handled;
 
     /// <summary>A 503 is sent in place of the application's response.</summary>
     public bool IsRefused { get; private set; }
@@ -53,8 +53,8 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
     /// <summary>Called before the rest of the pipeline: callbacks run in reverse order, so ours run after everybody else's.</summary>
     public void Register()
     {
-        Response.OnStarting(static state => ((RequestAnswer)state).OnStartingAsync(), this);
-        Response.OnCompleted(static state => ((RequestAnswer)state).OnCompletedAsync(), this);
+        Response.OnStarting(static state => ((ResponseCommitter)state).OnStartingAsync(), this);
+        Response.OnCompleted(static state => ((ResponseCommitter)state).OnCompletedAsync(), this);
     }
 
     /// <summary>Runs the rest of the pipeline and commits what it has changed.</summary>
@@ -91,7 +91,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
     {
         await session.CommitChangesAsync();
         if (session.Commits.Missed is not { } missed || IsRefused || Response.HasStarted) return;
-        _judged = missed;
+        _handled = missed;
         if (_hasFailed || Response.StatusCode >= StatusCodes.Status400BadRequest) return;
         if (_policy is MissedCommitPolicy.Throw) throw missed;
         if (IsForMemory(missed.InnerException) || MayRefuse) Refuse(missed.InnerException);
@@ -129,7 +129,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
     {
         await CommitFirstAsync();
         if (StaysOpen) session.EndUse();
-        new ResponseCookies(context, sessions).Write(session, hasFailed: IsRefused || _hasFailed);
+        new ResponseCookieWriter(context, sessions).Write(session, hasFailed: IsRefused || _hasFailed);
     }
 
     // Commits even if nothing was sent yet: a browser that hangs up now must not lose its changes.
@@ -142,7 +142,7 @@ internal sealed class RequestAnswer(HttpContext context, RequestSession session,
         }
 
         await session.CommitChangesAsync();
-        if (_policy is MissedCommitPolicy.Log || session.Commits.Missed is not { } missed || missed == _judged) return;
+        if (_policy is MissedCommitPolicy.Log || session.Commits.Missed is not { } missed || missed == _handled) return;
         if (_policy is MissedCommitPolicy.Throw) throw missed;
         sessions.Log.ConnectionCut();
         context.Abort();

@@ -4,11 +4,11 @@ namespace Akka.Sessions.Web.SigningIn;
 
 /// <summary>
 /// The content of the authentication cookie: the id of the ticket's session and, after dots, the origin and number of the commit that
-/// created it. So the next node waits for that commit, and does not take the visitor for a stranger.
+/// created it. So the next node waits for that commit, and does not treat the user as signed out.
 /// </summary>
-internal readonly record struct TicketKey(SessionId Id, SessionToken? Token)
+internal readonly record struct TicketId(SessionId Session, SessionToken? Token)
 {
-    public static TicketKey? Parse(string? text)
+    public static TicketId? Parse(string? text)
     {
         var parts = (text ?? "").Split('.', 4);
         if (!SessionId.TryParse(parts[0], out var id)) return null;
@@ -20,6 +20,6 @@ internal readonly record struct TicketKey(SessionId Id, SessionToken? Token)
     }
 
     public string ToText() => Token is { } token
-        ? string.Create(CultureInfo.InvariantCulture, $"{Id.Value}.{(uint)token.Incarnation:x8}.{token.Number}")
-        : Id.Value;
+        ? string.Create(CultureInfo.InvariantCulture, $"{Session.Value}.{(uint)token.Incarnation:x8}.{token.Number}")
+        : Session.Value;
 }

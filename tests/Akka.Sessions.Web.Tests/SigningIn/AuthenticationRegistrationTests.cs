@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Akka.Sessions.Web.Tests.SigningIn;
 
 /// <summary>Whatever authentication an application registers, and whenever, ours is around it.</summary>
-public sealed class SignInServicesTests
+public sealed class AuthenticationRegistrationTests
 {
     [Theory]
     [InlineData(true)]
@@ -26,7 +26,7 @@ public sealed class SignInServicesTests
 
         var service = scope.ServiceProvider.GetRequiredService<IAuthenticationService>();
 
-        Assert.IsType<SignInService>(service);
+        Assert.IsType<SessionAuthenticationService>(service);
         var result = await service.AuthenticateAsync(new DefaultHttpContext { RequestServices = scope.ServiceProvider }, "Cookies");
         Assert.True(result.None);
     }
@@ -49,7 +49,7 @@ public sealed class SignInServicesTests
                 services.AddAkkaSessions();
             });
             using var scope = app.Services.CreateScope();
-            var service = Assert.IsType<SignInService>(scope.ServiceProvider.GetRequiredService<IAuthenticationService>());
+            var service = Assert.IsType<SessionAuthenticationService>(scope.ServiceProvider.GetRequiredService<IAuthenticationService>());
 
             await Assert.ThrowsAsync<NotSupportedException>(
                 () => service.SignInAsync(new DefaultHttpContext(), "x", new ClaimsPrincipal(), null));

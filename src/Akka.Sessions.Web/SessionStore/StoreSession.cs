@@ -2,15 +2,15 @@ using Akka.Sessions.Node;
 using Akka.Sessions.Web.Requests;
 using Akka.Sessions.Web.Values;
 
-namespace Akka.Sessions.Web.Plain;
+namespace Akka.Sessions.Web.SessionStore;
 
 /// <summary>
 /// The session of one request behind <c>UseSession()</c>. What is on this node is read at once. Where another member or a cache may have it,
 /// the first access waits, as it does with ASP.NET Core's own session: otherwise the application would find nothing, and write over what was
 /// there. An application that calls <see cref="LoadAsync"/> first blocks no thread.
 /// </summary>
-internal sealed class PlainSession(
-    WebSessions sessions, TypedValues values, PlainKey key, PlainTimeouts timeouts, Func<bool> tryEstablish, bool isNewKey)
+internal sealed class StoreSession(
+    WebSessions sessions, TypedValues values, StoreSessionKey key, StoreTimeouts timeouts, Func<bool> tryEstablish, bool isNewKey)
     : SessionAttributes(values)
 {
     // Several times as long as a member needs to answer.
@@ -22,11 +22,11 @@ internal sealed class PlainSession(
     private readonly SessionInUse _current = new(values, isRunning: true);
     private volatile bool _isLookedUp = isNewKey;
     private bool _isUncertain;
-    private int _life;
+    private int _generation;
 
     public override bool IsAvailable => Found is not null || !_isUncertain;
 
-    public override string Id => (Found?.Id ?? key.IdOf(_life)).ToString();
+    public override string Id => (Found?.Id ?? key.IdOf(_generation)).ToString();
 
     /// <summary>Blocks the thread if <see cref="LoadAsync"/> was not called and the session is not on this node.</summary>
     public override IReplicatedSession? Found
@@ -58,7 +58,7 @@ internal sealed class PlainSession(
         if (_isNewKey || _current.Session is not null) return;
         using var timeout = new CancellationTokenSource(timeouts.Network, timeouts.Clock);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var searches = new Task<SessionLookup>?[PlainKey.Lives];
+        var searches = new Task<SessionLookup>?[StoreSessionKey.Generations];
         await SearchAsync(searches, linked.Token);
         Take(searches);
         if (_isUncertain)
@@ -69,8 +69,8 @@ internal sealed class PlainSession(
     }
 
     /// <summary>
-    /// Commits at the configured level. The middleware calls it when the answer is out and logs what it throws; an application that calls
-    /// it before learns of a level that was missed, as <see cref="AkkaSessionsOptions.OnMissedCommit"/> says.
+    /// Commits at the configured level. The middleware calls it after the response and logs what it throws. An application that calls
+    /// it earlier learns of a missed level, as <see cref="AkkaSessionsOptions.OnMissedCommit"/> says.
     /// </summary>
     /// <exception cref="MissedCommitException">A level was missed, and the policy is not <see cref="MissedCommitPolicy.Log"/>.</exception>
     public override async Task CommitAsync(CancellationToken cancellationToken = default)
@@ -94,10 +94,10 @@ internal sealed class PlainSession(
 
     private void Begin(Action<IReplicatedSession> write)
     {
-        if (_life == PlainKey.Lives)
+        if (_generation == StoreSessionKey.Generations)
             throw new InvalidOperationException(
-                $"This browser's session ended {PlainKey.Lives} times within akka.sessions.tombstone-retention. It gets no other one yet.");
-        var made = sessions.Manager.Create(key.IdOf(_life));
+                $"This browser's session ended {StoreSessionKey.Generations} times within akka.sessions.tombstone-retention. It gets no other one yet.");
+        var made = sessions.Manager.Create(key.IdOf(_generation));
         // First, so that no session begins if the value is refused.
         write(made);
         if (!tryEstablish()) throw new InvalidOperationException(RequestSession.TooLateToBegin);
@@ -107,7 +107,7 @@ internal sealed class PlainSession(
 
     private async Task LookUpAsync()
     {
-        var searches = new Task<SessionLookup>?[PlainKey.Lives];
+        var searches = new Task<SessionLookup>?[StoreSessionKey.Generations];
         var search = SearchAsync(searches, CancellationToken.None);
         await search.WaitAsync(timeouts.Network, timeouts.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Take(searches);
@@ -118,13 +118,13 @@ internal sealed class PlainSession(
     // members must answer, so the next ones are only looked for if that one is not found, or not soon.
     private async Task SearchAsync(Task<SessionLookup>?[] searches, CancellationToken cancellationToken)
     {
-        for (var life = 0; life < searches.Length; life++)
+        for (var generation = 0; generation < searches.Length; generation++)
         {
-            var search = sessions.Manager.FindAsync(key.IdOf(life), tokens: null, cancellationToken).AsTask();
-            searches[life] = search;
-            Task answer = search;
-            if (!answer.IsCompleted)
-                await answer.WaitAsync(ReplyTimeout, timeouts.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var search = sessions.Manager.FindAsync(key.IdOf(generation), tokens: null, cancellationToken).AsTask();
+            searches[generation] = search;
+            Task reply = search;
+            if (!reply.IsCompleted)
+                await reply.WaitAsync(ReplyTimeout, timeouts.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (search is { IsCompletedSuccessfully: true, Result.Session: not null }) return;
         }
 
@@ -136,15 +136,15 @@ internal sealed class PlainSession(
 
     private void Take(Task<SessionLookup>?[] searches)
     {
-        var lives = Array.ConvertAll(searches, search => search is { IsCompletedSuccessfully: true } ? search.Result : default);
-        var found = _current.SetIfNone(Array.Find(lives, life => life.Session is not null).Session);
-        _isUncertain = found is null && Array.Exists(lives, life => !life.IsCertain);
-        var ended = lives.TakeWhile(life => life.EndReason is not null).Count();
+        var lookups = Array.ConvertAll(searches, search => search is { IsCompletedSuccessfully: true } ? search.Result : default);
+        var found = _current.SetIfNone(Array.Find(lookups, lookup => lookup.Session is not null).Session);
+        _isUncertain = found is null && Array.Exists(lookups, lookup => !lookup.IsCertain);
+        var ended = lookups.TakeWhile(lookup => lookup.EndReason is not null).Count();
         // The next request may find the session. A new one under the same id would hide what the cache has of it.
-        _life = ended < PlainKey.Lives - 1 && !lives[ended].IsCertain ? ended + 1 : ended;
+        _generation = ended < StoreSessionKey.Generations - 1 && !lookups[ended].IsCertain ? ended + 1 : ended;
         _isLookedUp = true;
     }
 }
 
 /// <summary>The timeouts in <c>SessionOptions</c>: when an idle session ends, and how long loading it may take.</summary>
-internal readonly record struct PlainTimeouts(TimeSpan Idle, TimeSpan Network, TimeProvider Clock);
+internal readonly record struct StoreTimeouts(TimeSpan Idle, TimeSpan Network, TimeProvider Clock);

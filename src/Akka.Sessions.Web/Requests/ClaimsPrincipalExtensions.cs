@@ -3,7 +3,7 @@ using System.Security.Claims;
 namespace Akka.Sessions.Web.Requests;
 
 /// <summary>Compares principals by their claims, since a name may be missing, or belong to several people.</summary>
-internal static class ClaimsOfPrincipal
+internal static class ClaimsPrincipalExtensions
 {
     // ASP.NET Core translates the claim of OpenID Connect to its own, unless MapInboundClaims is false.
     private static readonly string[] Subjects = [ClaimTypes.NameIdentifier, "sub"];

@@ -8,7 +8,7 @@ namespace Akka.Sessions.Web.Cookies;
 /// cookie and the origin's incarnation (8 hexadecimal digits), with the number of the batch. There are at most <see cref="MaxTokens"/>, and
 /// they expire by themselves. If a slower response could overwrite a token, a copy has one more digit in its name.
 /// </summary>
-internal sealed class TokensOfRequest(string sessionCookie)
+internal sealed class RequestTokens(string sessionCookie)
 {
     public const int MaxTokens = 8;
 
@@ -25,10 +25,10 @@ internal sealed class TokensOfRequest(string sessionCookie)
     public IReadOnlyList<string> Garbage => (IReadOnlyList<string>?)_garbage ?? [];
 
     /// <summary>Reads the request's tokens; <see langword="null"/> if it has none, which is nearly always.</summary>
-    public static TokensOfRequest? Read(IRequestCookieCollection cookies, string sessionCookie)
+    public static RequestTokens? Read(IRequestCookieCollection cookies, string sessionCookie)
     {
         if (cookies.Count == 1) return null;
-        TokensOfRequest? found = null;
+        RequestTokens? found = null;
         foreach (var (name, value) in cookies)
         {
             if (IncarnationOf(name, sessionCookie) is { } incarnation) (found ??= new(sessionCookie)).Add(name, incarnation, value);

@@ -9,7 +9,7 @@ namespace Akka.Sessions.Web.Values;
 /// Reads values that ASP.NET Core's own <c>SetString</c>, <c>SetInt32</c> and <c>Set</c> have written, and writes them in the same form
 /// again. The bytes don't say who wrote them. If both forms are possible, they are read as JSON, like typed values.
 /// </summary>
-internal static class PlainValues
+internal static class BuiltInFormats
 {
     private const byte Quote = (byte)'"';
 

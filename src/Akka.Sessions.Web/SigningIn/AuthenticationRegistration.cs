@@ -5,15 +5,15 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Akka.Sessions.Web.SigningIn;
 
 /// <summary>
-/// Wraps the application's authentication in a <see cref="SignInService"/>, whether it is registered before or after the sessions. An
+/// Wraps the application's authentication in a <see cref="SessionAuthenticationService"/>, whether it is registered before or after the sessions. An
 /// application without authentication still has none.
 /// </summary>
-internal static class SignInServices
+internal static class AuthenticationRegistration
 {
     // The inner service is registered as an object, because some decorators fail at a keyed IAuthenticationService.
     private static readonly object InnerKey = new();
 
-    public static void AddSignInService(this IServiceCollection services)
+    public static void DecorateAuthentication(this IServiceCollection services)
     {
         var present = services.LastOrDefault(service => service.ServiceType == typeof(IAuthenticationService) && !service.IsKeyedService);
         if (present is not null) services.Remove(present);
@@ -27,7 +27,7 @@ internal static class SignInServices
     /// <summary>
     /// Logs a warning if sign-ins bypass us. To be called when the pipeline is built, since everything is registered only then.
     /// </summary>
-    public static void TellIfReplaced(IServiceProvider services)
+    public static void WarnIfReplaced(IServiceProvider services)
     {
         var sessions = services.GetRequiredService<WebSessions>();
         if (!sessions.Options.RotateIdAtSignIn) return;
@@ -45,10 +45,10 @@ internal static class SignInServices
         }
     }
 
-    private static SignInService Around(IAuthenticationService inner, IServiceProvider provider)
+    private static SessionAuthenticationService Around(IAuthenticationService inner, IServiceProvider provider)
     {
         provider.GetRequiredService<WebSideMarker>().SeesSignIns = true;
-        return ActivatorUtilities.CreateInstance<SignInService>(provider, inner);
+        return ActivatorUtilities.CreateInstance<SessionAuthenticationService>(provider, inner);
     }
 
     private static ServiceDescriptor Keyed(ServiceDescriptor present) => present switch

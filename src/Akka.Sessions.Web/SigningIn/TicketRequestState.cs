@@ -1,0 +1,46 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Akka.Sessions.Web.SigningIn;
+
+/// <summary>
+/// What has happened to tickets in one request. When cookie authentication renews a ticket, it can't be told a new id. So the id and the
+/// ticket's times are noted here, and put into the cookie when it is written.
+/// </summary>
+internal sealed class TicketRequestState
+{
+    private readonly Dictionary<string, TicketState> _tickets = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the notes for the id that cookie authentication knows.</summary>
+    public TicketState this[string ticketId] => _tickets.TryGetValue(ticketId, out var ticket) ? ticket : _tickets[ticketId] = new() { Id = ticketId };
+
+    public static TicketRequestState Of(HttpContext context)
+    {
+        if (context.Items[typeof(TicketRequestState)] is TicketRequestState tickets) return tickets;
+        context.Items[typeof(TicketRequestState)] = tickets = new();
+        return tickets;
+    }
+
+    /// <summary>Returns the ticket that the browser's cookie of a scheme names, whether it was found or not.</summary>
+    public TicketState? CarriedFor(string? scheme) => scheme is null ? null : _tickets.Values.FirstOrDefault(t => t.Scheme == scheme);
+}
+
+internal sealed class TicketState
+{
+    /// <summary>The id of the ticket, or of the one that has replaced it; <see langword="null"/> if this request has ended it.</summary>
+    public string? Id { get; set; }
+
+    /// <summary>The scheme in whose cookie the id came.</summary>
+    public string? Scheme { get; set; }
+
+    /// <summary>The times that the browser's cookie has, or gets with this response.</summary>
+    public TicketTimes? Times { get; set; }
+
+    /// <summary>The identity that this request has read; empty if it has read none.</summary>
+    public ReadOnlyMemory<byte> Identity { get; set; }
+
+    /// <summary>The browser gets no cookie, because it may have got that of another ticket since the request came.</summary>
+    public bool IsRefused { get; set; }
+
+    /// <summary>The result of ending the ticket.</summary>
+    public CommitReceipt? End { get; set; }
+}
