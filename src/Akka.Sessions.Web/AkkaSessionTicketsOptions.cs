@@ -18,8 +18,8 @@ public sealed class AkkaSessionTicketsOptions
     public IReadOnlyList<string> Schemes { get; set; } = [CookieAuthenticationDefaults.AuthenticationScheme];
 
     /// <summary>
-    /// How many nodes must have a sign-in or a sign-out before it is answered. A higher level is safer and waits for more nodes. If
-    /// either misses the level, <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides about the answer. If a
+    /// How many nodes must have a sign-in or a sign-out before the response. A higher level is safer and waits for more nodes. If
+    /// either misses the level, <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides about the response. If a
     /// renewal misses it, that is only logged. Default: <see cref="CommitLevel.Majority"/>.
     /// </summary>
     public CommitLevel CommitLevel { get; set; } = CommitLevel.Majority;

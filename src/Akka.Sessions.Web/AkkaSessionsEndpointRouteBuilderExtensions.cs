@@ -16,7 +16,7 @@ public static class AkkaSessionsEndpointRouteBuilderExtensions
     /// </summary>
     /// <remarks>
     /// Nobody sees it until you say who may: with <c>app.MapAkkaSessions().RequireAuthorization("operators")</c>, or with
-    /// <see cref="SessionsPageOptions.OpenInDevelopment"/>. Without either it answers 404, and the log says why. <c>AllowAnonymous()</c>
+    /// <see cref="SessionsPageOptions.OpenInDevelopment"/>. Without either it returns 404, and the log says why. <c>AllowAnonymous()</c>
     /// does not open it, and a fallback policy is not enough. For JSON, send <c>Accept: application/json</c>, or ask for <c>index.json</c>,
     /// <c>list.json</c> or <c>list/{hash}</c> below the pattern. A node serves 32 open pages at most, and authorizes each again every ten
     /// minutes. Actions must come from the page itself, and are logged with the user.

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Akka.Sessions.Web;
 
 /// <summary>
-/// Options of the sessions in a web application: those of <see cref="SessionsOptions"/>, and those for cookies, endpoints and answers.
+/// Options of the sessions in a web application: those of <see cref="SessionsOptions"/>, and those for cookies, endpoints and responses.
 /// They are read once, when the host starts.
 /// </summary>
 public sealed class AkkaSessionsOptions : SessionsOptions
@@ -15,7 +15,7 @@ public sealed class AkkaSessionsOptions : SessionsOptions
     /// <summary>
     /// The session cookie. Default: <see cref="DefaultCookieName"/> for path <c>/</c>, HttpOnly, SameSite=Lax, Secure on HTTPS, until
     /// the browser closes. It isn't essential: if the application asks for consent, a visitor has no session before that. <c>MaxAge</c>
-    /// counts from when the cookie is sent: when the session begins, and when its id or route changes. The answer that sends it forbids
+    /// counts from when the cookie is sent: when the session begins, and when its id or route changes. The response that sends it forbids
     /// caching. An unknown, forged or old id gives an empty session, and the next write begins a session with a new id. Two applications on
     /// one host name need different names or paths. It corresponds to Tomcat's <c>sessionCookieName</c>, <c>sessionCookiePath</c>,
     /// <c>sessionCookieDomain</c> and <c>useHttpOnly</c>.
@@ -52,8 +52,8 @@ public sealed class AkkaSessionsOptions : SessionsOptions
     public bool CompareKeys { get; set; } = true;
 
     /// <summary>
-    /// How long an answer that changes the session cookie may be on its way, because the session has a new id or was ended. If a
-    /// request with the old id arrives in this time, its answer doesn't replace the session cookie. A session that it begins gets a
+    /// How long a response that changes the session cookie may be on its way, because the session has a new id or was ended. If a
+    /// request with the old id arrives in this time, its response doesn't replace the session cookie. A session that it begins gets a
     /// second cookie (<c>.next</c>), which counts unless the session cookie then names a living session. Zero: the session cookie is
     /// replaced at once. With tickets in sessions, the former ticket of a user who signs in again is valid for as long, and for at least one
     /// second, unless the browser uses the new one before. Default: 10 seconds; from zero to 10 minutes.
@@ -64,7 +64,7 @@ public sealed class AkkaSessionsOptions : SessionsOptions
     /// Whether the session gets a new id when a user signs in (<c>HttpContext.SignInAsync</c>, any scheme), and keeps its content.
     /// Otherwise an attacker who knows the old id would share the user's session (session fixation; OWASP ASVS 4.0, 3.2.1). Every reachable
     /// node knows the new id before the user is signed in; if one doesn't confirm it in time, <see cref="OnMissedCommit"/> decides.
-    /// If the answer gets lost, the user signs in again and has the same session, provided that the scheme is the same.
+    /// If the response gets lost, the user signs in again and has the same session, provided that the scheme is the same.
     /// On a node that has left its cluster, users who have a session can't sign in; if tickets are kept in sessions, nobody can.
     /// The id stays when a ticket is renewed or stored again, after the first of two factors, at a sign-out, and with the plain
     /// <c>UseSession()</c>. If you register your own <c>IAuthenticationService</c>, do so before <c>AddAkkaSessions</c>. If a sign-in arrives
@@ -76,7 +76,7 @@ public sealed class AkkaSessionsOptions : SessionsOptions
 
     /// <summary>
     /// The name of this node for sticky load balancers: 1 to 64 letters, digits, <c>-</c> or <c>_</c>, different on each node. The session
-    /// cookie ends in a dot and this name. If a cookie has another node's name, the answer replaces it; the session and its id stay.
+    /// cookie ends in a dot and this name. If a cookie has another node's name, the response replaces it; the session and its id stay.
     /// If only some nodes hold each session (<c>akka.sessions.copies</c>), the cookie gets the name of one that does. Set it only if the
     /// load balancer uses it. Default: <see langword="null"/>, no name. It corresponds to Tomcat's <c>jvmRoute</c> and
     /// JvmRouteBinderValve.
@@ -86,8 +86,8 @@ public sealed class AkkaSessionsOptions : SessionsOptions
     internal override string? NodeRoute => Route;
 
     /// <summary>
-    /// What a request answers if its commit misses its level. Default: <see cref="MissedCommitPolicy.Log"/>. The other two hold back
-    /// the body until the commit has returned, so that they can still replace the answer.
+    /// What the browser gets if a commit misses its level. Default: <see cref="MissedCommitPolicy.Log"/>. The other two hold back
+    /// the body until the commit has returned, so that they can still replace the response.
     /// </summary>
     public MissedCommitPolicy OnMissedCommit { get; set; } = MissedCommitPolicy.Log;
 
@@ -129,11 +129,11 @@ public sealed class AkkaSessionsOptions : SessionsOptions
     public IReadOnlyList<string> UnreplicatedPaths { get; set; } = [];
 }
 
-/// <summary>What a request answers if its commit misses its level.</summary>
+/// <summary>What the browser gets if a commit misses its level.</summary>
 public enum MissedCommitPolicy
 {
     /// <summary>
-    /// The answer is sent, and the miss is logged and counted. The other nodes get the commit later. Only if this node has left its
+    /// The response is sent, and the miss is logged and counted. The other nodes get the commit later. Only if this node has left its
     /// cluster, the request throws, since nobody keeps the changes. The browser can then repeat it on another node.
     /// </summary>
     Log = 0,
@@ -144,6 +144,6 @@ public enum MissedCommitPolicy
     /// </summary>
     Throw = 1,
 
-    /// <summary>The answer is an empty 503 with <c>Retry-After</c>. After the first byte the connection is cut.</summary>
+    /// <summary>The response is an empty 503 with <c>Retry-After</c>. After the first byte the connection is cut.</summary>
     ServiceUnavailable = 2,
 }

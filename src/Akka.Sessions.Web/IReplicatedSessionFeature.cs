@@ -88,7 +88,7 @@ public interface IReplicatedSessionFeature
     /// Gives the session a new id, and commits its pending changes. Call it when a user signs in, against session fixation;
     /// <c>HttpContext.SignInAsync</c> does it by itself (<see cref="AkkaSessionsOptions.RotateIdAtSignIn"/>). It waits until every
     /// reachable node knows the new id, and then sends the new cookie. If a node doesn't confirm the id in time, the browser keeps
-    /// the former id too, the receipt says so, and <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides about the answer. A session
+    /// the former id too, the receipt says so, and <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides about the response. A session
     /// that was not found (<see cref="FormerSession.Unanswered"/>) is treated like a moved one in <see cref="InvalidateAsync"/>.
     /// </summary>
     /// <exception cref="InvalidOperationException">
@@ -113,7 +113,7 @@ public interface IReplicatedSessionFeature
     /// <summary>
     /// Ends the session on all nodes, and deletes its cookie if the response has not started. After that the request has an empty
     /// session, and a write begins a new one. If the end misses its level, <see cref="AkkaSessionsOptions.OnMissedCommit"/> decides
-    /// about the answer. It doesn't throw if the session has already ended.
+    /// about the response. It doesn't throw if the session has already ended.
     /// </summary>
     /// <remarks>
     /// A session that was not found because a node was silent (<see cref="FormerSession.Unanswered"/>) ends anyway. If its id has changed

@@ -168,7 +168,7 @@ internal static partial class Log
     public static partial void PageResumed(this ILogger log, MemberId? member, string user);
 
     [LoggerMessage(4035, LogLevel.Error,
-        "Visitors of {Address} lose their sessions. Other instances of this application answer there, too, and each is alone. With .NET "
+        "Visitors of {Address} lose their sessions. Other instances of this application respond there, too, and each is alone. With .NET "
         + "Aspire call WithAkkaSessions (package Akka.Sessions.Aspire) in the app host; otherwise name all nodes in AkkaSessions:Nodes. "
         + "This is logged once")]
     public static partial void AloneBesideOthers(this ILogger log, string address);

@@ -1,7 +1,7 @@
 namespace Akka.Sessions.Web;
 
 /// <summary>
-/// A request's commit missed its level, and <see cref="AkkaSessionsOptions.OnMissedCommit"/> answers that with an error. The changes aren't
+/// A request's commit missed its level, and <see cref="AkkaSessionsOptions.OnMissedCommit"/> turns that into an error. The changes aren't
 /// undone, and the other nodes may get them later. So a repeated request must expect that its changes exist already.
 /// </summary>
 public sealed class MissedCommitException : Exception

@@ -10,7 +10,7 @@ namespace Akka.Sessions.Web;
 /// </summary>
 /// <remarks>
 /// <para>A request gets an empty 503 with <c>Retry-After</c>, before the endpoint begins, if its turn does not come within
-/// <c>akka.sessions.exclusive.timeout</c>, or if its node reaches no majority of the members. So does a request whose commit misses its
+/// <c>akka.sessions.exclusive.timeout</c>, or if its node reaches no majority of the nodes. So does a request whose commit misses its
 /// level, unless <see cref="AkkaSessionsOptions.OnMissedCommit"/> is <see cref="MissedCommitPolicy.Throw"/>. The body is held back until
 /// the commit is done.</para>
 /// <para>The turn ends with the endpoint, so it does not cover later changes in <c>OnCompleted</c> callbacks. All changes are replicated:

@@ -18,11 +18,11 @@ public sealed class SessionCommitLevelAttribute : Attribute
         Level = level;
     }
 
-    /// <summary>How many members must have a commit before the response is sent.</summary>
+    /// <summary>How many nodes must have a commit before the response is sent.</summary>
     public CommitLevel Level { get; }
 }
 
-/// <summary>Sets how many members must have the changes of endpoints.</summary>
+/// <summary>Sets how many nodes must have the changes of endpoints.</summary>
 public static class SessionCommitLevelEndpointConventionBuilderExtensions
 {
     /// <summary>Adds <see cref="SessionCommitLevelAttribute"/> to these endpoints.</summary>

@@ -22,7 +22,7 @@ internal sealed class ResponseCommitter(HttpContext context, RequestSession sess
     // The request has thrown an exception, so the application sends an error page: perhaps a redirect to one, or one with status 200.
     private bool _hasFailed;
 
-    // The miss after which the response was sent anyway.
+    // A missed commit that the policy has handled.
     private MissedCommitException? _handled;
 
     /// <summary>A 503 is sent in place of the application's response.</summary>

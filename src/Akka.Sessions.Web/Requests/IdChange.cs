@@ -63,7 +63,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         }
     }
 
-    /// <summary>Called before somebody signs in; without a user if that is not known.</summary>
+    /// <summary>Called before somebody signs in. The user is <see langword="null"/> if the principal has no claims.</summary>
     /// <exception cref="SessionsStoppedException">This node can no longer change the id, and the id must not stay.</exception>
     public async ValueTask SignInAsync(UserFingerprint? user, bool isFromOtherSite)
     {
@@ -126,7 +126,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         GoOnWith(own);
     }
 
-    // Ending needs no finding. An end that this node has already is sent again, because the request may be repeated after a 503.
+    // A session can be ended without being found. An end that this node has already is sent again, because the request may be repeated after a 503.
     private async ValueTask<CommitReceipt?> EndUnfoundAsync(CommitLevel? level, CancellationToken cancellationToken)
     {
         CommitReceipt? receipt = null;

@@ -108,7 +108,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     /// <summary>Whether the request must be served alone. Without a cookie there is no other request to wait for.</summary>
     public bool NeedsLease => _endpoint.Policy.IsExclusive && Binding.Chosen.Id is not null;
 
-    /// <summary>What a missed commit does to the answer. Exclusive changes and those without a cookie must not be lost.</summary>
+    /// <summary>What a missed commit does to the response. Exclusive changes, and changes that get no cookie, must not be lost.</summary>
     public MissedCommitPolicy OnMissedCommit =>
         _sessions.Options.OnMissedCommit is MissedCommitPolicy.Log && (_endpoint.Policy.IsExclusive || !Binding.MayBegin)
             ? MissedCommitPolicy.ServiceUnavailable
@@ -273,7 +273,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     private IReplicatedSession? ForChanging(string what, bool isSame) =>
         !IsReadOnly ? ForWriting() : isSame ? null : throw ReadOnlyGuard.Refusal($"{what} was not set");
 
-    // A new session is kept only if the browser gets its cookie. One that begins beside another notes whose it is.
+    // A new session is kept only if the browser gets its cookie. A stand-in records the session or the user that it belongs to.
     private bool MayBeKept(IReplicatedSession session)
     {
         if (!session.IsNew) return true;

@@ -35,7 +35,7 @@ internal readonly struct SessionSearch(RequestSession request, WebSessions sessi
     {
         var ((cookie, next, _), candidates, tokens, _) = request.Carried;
         SessionLookup lookup = default, beside = default;
-        // This one first. A node that waits for it may learn meanwhile that the former session has ended, and must not serve that instead.
+        // The cookie ".next" comes first. While the node waits for its session, it may learn that the former one has ended.
         if (next.Id is { } nextId)
         {
             beside = await sessions.Manager.FindAsync(nextId, tokens?.Tokens, cancellationToken);

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Akka.Sessions.Web.Requests;
 
 /// <summary>
-/// The user who signed in when a session got its present id, as a one-way hash in the session. If somebody comes with the former id and
+/// A one-way hash of the user who signed in when a session got its present id, stored in the session. If somebody comes with the former id and
 /// signs in as the same user, with the same scheme, the session is proven to be theirs.
 /// </summary>
 internal sealed class UserFingerprint

@@ -10,12 +10,12 @@ namespace Akka.Sessions.Web.SessionStore;
 /// </summary>
 internal readonly record struct StoreSessionKey(string Value)
 {
-    /// <summary>The number of these ids. So many ends of one key may be remembered at the same time.</summary>
+    /// <summary>The number of ids of one key. The session of a key can end this often within the retention of tombstones.</summary>
     public const int Generations = 4;
 
     private const int IdBytes = 24;
 
-    /// <summary>Without the key: whoever has it can calculate the ids.</summary>
+    /// <summary>Doesn't show the key, because whoever has it can calculate the ids.</summary>
     public override string ToString() => IdOf(0).ToString();
 
     public SessionId IdOf(int generation)

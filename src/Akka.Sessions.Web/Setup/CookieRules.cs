@@ -11,7 +11,7 @@ internal static class CookieRules
     public static IEnumerable<string> Failures(AkkaSessionsOptions options)
     {
         if (options.Cookie is not { } cookie) return ["Cookie is null; it must be a CookieBuilder."];
-        return [.. FailuresOfParts(cookie), .. FailuresAmongEachOther(cookie, options.PartitionedCookie), .. FailuresOfTimes(options)];
+        return [.. FailuresOfParts(cookie), .. FailuresOfCombinations(cookie, options.PartitionedCookie), .. FailuresOfTimes(options)];
     }
 
     private static IEnumerable<string> FailuresOfParts(CookieBuilder cookie)
@@ -30,7 +30,7 @@ internal static class CookieRules
             yield return $"Cookie.Extensions has \"{extra}\"; each must be one attribute, without semicolons and control characters.";
     }
 
-    private static IEnumerable<string> FailuresAmongEachOther(CookieBuilder cookie, bool isPartitioned)
+    private static IEnumerable<string> FailuresOfCombinations(CookieBuilder cookie, bool isPartitioned)
     {
         const string always = "Cookie.SecurePolicy must be Always";
         if (isPartitioned && cookie.SecurePolicy is not CookieSecurePolicy.Always)

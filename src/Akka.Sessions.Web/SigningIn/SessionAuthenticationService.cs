@@ -25,7 +25,7 @@ internal sealed class SessionAuthenticationService(IAuthenticationService inner,
 
     public async Task<AuthenticateResult> AuthenticateAsync(HttpContext context, string? scheme)
     {
-        // The caller does not see this value.
+        // An AsyncLocal doesn't flow back to the caller.
         if ((scheme ?? (await SchemesOf(context).GetDefaultAuthenticateSchemeAsync())?.Name) is { } name)
             Checked.Value = [.. Checked.Value ?? [], name];
         return await inner.AuthenticateAsync(context, scheme);
@@ -101,7 +101,7 @@ internal sealed class SessionAuthenticationService(IAuthenticationService inner,
     private async Task<TicketCause> CauseAsync(
         HttpContext context, string? scheme, ClaimsPrincipal principal, AuthenticationProperties? properties)
     {
-        // They may do so while the ticket is being checked (OnValidatePrincipal). Asking for it then would never return.
+        // An application may do so while the ticket is being checked (OnValidatePrincipal). Asking for it then would never return.
         if (Checked.Value is { } schemes) return schemes.Contains(scheme) ? TicketCause.Renewal : TicketCause.SignIn;
         if (principal is null || properties is null || scheme is null) return TicketCause.SignIn;
         var present = await inner.AuthenticateAsync(context, scheme);
