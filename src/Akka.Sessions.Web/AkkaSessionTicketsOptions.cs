@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Authentication.Cookies;
 namespace Akka.Sessions.Web;
 
 /// <summary>
-/// Options for keeping the tickets of cookie authentication in the cluster's sessions. A ticket is a session of its own, so it counts in the
-/// meters and for <c>akka.sessions.max-active-sessions</c>. The options are read once, when the host starts. If a
+/// Options for keeping the tickets of cookie authentication in the cluster's sessions. A ticket is a session of its own, so it counts in
+/// the meters and for <c>akka.sessions.max-active-sessions</c>. The options are read once, when the host starts. If a
 /// value is invalid, the host doesn't start, and the message names it.
 /// </summary>
 public sealed class AkkaSessionTicketsOptions

@@ -55,8 +55,8 @@ public sealed class AkkaSessionsOptions : SessionsOptions
     /// How long a response that changes the session cookie may be on its way, because the session has a new id or was ended. If a
     /// request with the old id arrives in this time, its response doesn't replace the session cookie. A session that it begins gets a
     /// second cookie (<c>.next</c>), which counts unless the session cookie then names a living session. Zero: the session cookie is
-    /// replaced at once. With tickets in sessions, the former ticket of a user who signs in again is valid for as long, and for at least one
-    /// second, unless the browser uses the new one before. Default: 10 seconds; from zero to 10 minutes.
+    /// replaced at once. With tickets in sessions, the former ticket of a user who signs in again is valid for as long, and for at least
+    /// one second, unless the browser uses the new one before. Default: 10 seconds; from zero to 10 minutes.
     /// </summary>
     public TimeSpan CookieGrace { get; set; } = TimeSpan.FromSeconds(10);
 
@@ -67,9 +67,9 @@ public sealed class AkkaSessionsOptions : SessionsOptions
     /// If the response gets lost, the user signs in again and has the same session, provided that the scheme is the same.
     /// On a node that has left its cluster, users who have a session can't sign in; if tickets are kept in sessions, nobody can.
     /// The id stays when a ticket is renewed or stored again, after the first of two factors, at a sign-out, and with the plain
-    /// <c>UseSession()</c>. If you register your own <c>IAuthenticationService</c>, do so before <c>AddAkkaSessions</c>. If a sign-in arrives
-    /// without the session cookie, as that of OpenID Connect's <c>form_post</c> does, the next request with the cookie gets the new id.
-    /// Both clicks of a double click get the same session. A scheme that only issues tokens to the signed-in user changes
+    /// <c>UseSession()</c>. If you register your own <c>IAuthenticationService</c>, do so before <c>AddAkkaSessions</c>. If a sign-in
+    /// arrives without the session cookie, as that of OpenID Connect's <c>form_post</c> does, the next request with the cookie gets the new
+    /// id. Both clicks of a double click get the same session. A scheme that only issues tokens to the signed-in user changes
     /// nothing. Default: true. It corresponds to Tomcat's <c>changeSessionIdOnAuthentication</c>.
     /// </summary>
     public bool RotateIdAtSignIn { get; set; } = true;

@@ -67,8 +67,8 @@ internal static partial class Log
     public static partial void ExclusiveRefused(this ILogger log, string reason);
 
     [LoggerMessage(4011, LogLevel.Error,
-        "The session attributes of endpoint {Endpoint} were ignored: routing ran after app.UseAkkaSessions(). Call app.UseRouting() before it. "
-        + "This is logged once")]
+        "The session attributes of endpoint {Endpoint} were ignored: routing ran after app.UseAkkaSessions(). Call app.UseRouting() "
+        + "before it. This is logged once")]
     public static partial void EndpointAttributesIgnored(this ILogger log, string endpoint);
 
     [LoggerMessage(4012, LogLevel.Error,
@@ -91,8 +91,8 @@ internal static partial class Log
     public static partial void SessionUnreached(this ILogger log, FormerSession former);
 
     [LoggerMessage(4019, LogLevel.Warning,
-        "app.UseAkkaSessions() does not read what AddSession(…) sets: {Options}. Set it in AddAkkaSessions(sessions => …) instead, and remove "
-        + "AddSession")]
+        "app.UseAkkaSessions() does not read what AddSession(…) sets: {Options}. Set it in AddAkkaSessions(sessions => …) instead, "
+        + "and remove AddSession")]
     public static partial void SessionOptionsUnread(this ILogger log, string options);
 
     [LoggerMessage(4020, LogLevel.Warning,

@@ -40,7 +40,7 @@ internal readonly record struct SessionBinding(CarriedCookie Cookie, CarriedCook
     private bool HasCarriedId => IdState is IdState.Kept && Chosen.State is CookieState.Live;
 
     /// <summary>
-    /// Whether the cookie <c>.signed-in</c> asks for another id now. It is kept for later if it may be meant for a session that was not found.
+    /// Whether the cookie <c>.signed-in</c> asks for another id now. It stays if it may be meant for a session that was not found.
     /// </summary>
     /// <param name="isOwner">The user has signed in to the session that was found; <see langword="null"/> if no user is known.</param>
     public bool ChangesIdBeforeEndpoint(bool? isOwner)

@@ -47,8 +47,8 @@ internal sealed class RequestTokens(string sessionCookie)
     }
 
     /// <summary>Returns the names of all cookies of an origin. A copy that stayed would count as its token.</summary>
-    public IEnumerable<string> NamesOf(int incarnation) =>
-        (_copies ?? []).Where(copy => copy.Incarnation == incarnation).Select(copy => copy.Name).Prepend(NameOf(sessionCookie, incarnation));
+    public IEnumerable<string> NamesOf(int incarnation) => (_copies ?? [])
+        .Where(copy => copy.Incarnation == incarnation).Select(copy => copy.Name).Prepend(NameOf(sessionCookie, incarnation));
 
     public int IndexOf(int incarnation)
     {

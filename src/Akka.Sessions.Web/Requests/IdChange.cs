@@ -126,7 +126,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         GoOnWith(own);
     }
 
-    // A session can be ended without being found. An end that this node has already is sent again, because the request may be repeated after a 503.
+    // A session can be ended without being found. A known end is sent again, because the request may be repeated after a 503.
     private async ValueTask<CommitReceipt?> EndUnfoundAsync(CommitLevel? level, CancellationToken cancellationToken)
     {
         CommitReceipt? receipt = null;

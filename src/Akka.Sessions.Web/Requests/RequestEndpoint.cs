@@ -58,7 +58,8 @@ internal sealed class RequestEndpoint(HttpContext context, WebSessions sessions)
         if (_endpoint is not null || context.GetEndpoint() is not { } endpoint) return null;
         _endpoint = endpoint;
         if (!endpoint.Metadata.Any(SessionPolicy.IsAttribute)) return null;
-        if (sessions.IsFirstTime(nameof(Log.EndpointAttributesIgnored))) sessions.Log.EndpointAttributesIgnored(endpoint.DisplayName ?? "(without a name)");
+        if (sessions.IsFirstTime(nameof(Log.EndpointAttributesIgnored)))
+            sessions.Log.EndpointAttributesIgnored(endpoint.DisplayName ?? "(without a name)");
         return endpoint;
     }
 }

@@ -12,8 +12,8 @@ using Microsoft.Extensions.Logging;
 namespace Akka.Sessions.Web.Requests;
 
 /// <summary>
-/// A one-way hash of the user who signed in when a session got its present id, stored in the session. If somebody comes with the former id and
-/// signs in as the same user, with the same scheme, the session is proven to be theirs.
+/// A one-way hash of the user who signed in when a session got its present id, stored in the session. If somebody comes with the former id
+/// and signs in as the same user, with the same scheme, the session is proven to be theirs.
 /// </summary>
 internal sealed class UserFingerprint
 {

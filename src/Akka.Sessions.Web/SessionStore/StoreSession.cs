@@ -5,9 +5,9 @@ using Akka.Sessions.Web.Values;
 namespace Akka.Sessions.Web.SessionStore;
 
 /// <summary>
-/// The session of one request behind <c>UseSession()</c>. What is on this node is read at once. Where another member or a cache may have it,
-/// the first access waits, as it does with ASP.NET Core's own session: otherwise the application would find nothing, and write over what was
-/// there. An application that calls <see cref="LoadAsync"/> first blocks no thread.
+/// The session of one request behind <c>UseSession()</c>. What is on this node is read at once. Where another member or a cache may have
+/// it, the first access waits, as it does with ASP.NET Core's own session: otherwise the application would find nothing, and write over
+/// what was there. An application that calls <see cref="LoadAsync"/> first blocks no thread.
 /// </summary>
 internal sealed class StoreSession(
     WebSessions sessions, TypedValues values, StoreSessionKey key, StoreTimeouts timeouts, Func<bool> tryEstablish, bool isNewKey)
@@ -95,8 +95,8 @@ internal sealed class StoreSession(
     private void Begin(Action<IReplicatedSession> write)
     {
         if (_generation == StoreSessionKey.Generations)
-            throw new InvalidOperationException(
-                $"This browser's session ended {StoreSessionKey.Generations} times within akka.sessions.tombstone-retention. It gets no other one yet.");
+            throw new InvalidOperationException($"This browser's session ended {_generation} times within "
+                + "akka.sessions.tombstone-retention. It gets no other one yet.");
         var made = sessions.Manager.Create(key.IdOf(_generation));
         // First, so that no session begins if the value is refused.
         write(made);
@@ -122,9 +122,8 @@ internal sealed class StoreSession(
         {
             var search = sessions.Manager.FindAsync(key.IdOf(generation), tokens: null, cancellationToken).AsTask();
             searches[generation] = search;
-            Task reply = search;
-            if (!reply.IsCompleted)
-                await reply.WaitAsync(ReplyTimeout, timeouts.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Task soon = search.WaitAsync(ReplyTimeout, timeouts.Clock, cancellationToken);
+            await soon.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (search is { IsCompletedSuccessfully: true, Result.Session: not null }) return;
         }
 

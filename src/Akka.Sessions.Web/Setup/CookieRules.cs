@@ -33,14 +33,15 @@ internal static class CookieRules
     private static IEnumerable<string> FailuresOfCombinations(CookieBuilder cookie, bool isPartitioned)
     {
         const string always = "Cookie.SecurePolicy must be Always";
-        if (isPartitioned && cookie.SecurePolicy is not CookieSecurePolicy.Always)
+        var mayBeInsecure = cookie.SecurePolicy is not CookieSecurePolicy.Always;
+        if (isPartitioned && mayBeInsecure)
             yield return $"PartitionedCookie is true, so {always}: browsers refuse such a cookie without Secure.";
-        if (cookie.Extensions.Contains("Partitioned", StringComparer.OrdinalIgnoreCase) && cookie.SecurePolicy is not CookieSecurePolicy.Always)
+        if (cookie.Extensions.Contains("Partitioned", StringComparer.OrdinalIgnoreCase) && mayBeInsecure)
             yield return $"Cookie.Extensions has Partitioned, so {always}: browsers refuse such a cookie without Secure.";
-        if (cookie.SameSite is SameSiteMode.None && cookie.SecurePolicy is not CookieSecurePolicy.Always)
+        if (cookie.SameSite is SameSiteMode.None && mayBeInsecure)
             yield return $"Cookie.SameSite is None, so {always}: browsers refuse such a cookie without Secure, and each request would "
                 + "begin a session of its own.";
-        if (HasPrefix(cookie, "__Secure-") && cookie.SecurePolicy is not CookieSecurePolicy.Always)
+        if (HasPrefix(cookie, "__Secure-") && mayBeInsecure)
             yield return $"Cookie.Name begins with __Secure-, so {always}.";
         if (HasPrefix(cookie, "__Host-") && cookie is not { SecurePolicy: CookieSecurePolicy.Always, Path: "/", Domain: null })
             yield return $"Cookie.Name begins with __Host-, so {always}, Cookie.Path / and Cookie.Domain not set.";

@@ -5,8 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Akka.Sessions.Web.SigningIn;
 
 /// <summary>
-/// Wraps the application's authentication in a <see cref="SessionAuthenticationService"/>, whether it is registered before or after the sessions. An
-/// application without authentication still has none.
+/// Wraps the application's authentication in a <see cref="SessionAuthenticationService"/>, whether it is registered before or after the
+/// sessions. An application without authentication still has none.
 /// </summary>
 internal static class AuthenticationRegistration
 {

@@ -14,7 +14,8 @@ namespace Akka.Sessions.Web.SigningIn;
 /// and by then no reachable member accepts the old one. This works for every scheme, and also if authentication runs before the sessions,
 /// as it does for visitors who come back from another site to sign in. The ticket gets another id in the same way, from its store.
 /// </summary>
-internal sealed class SessionAuthenticationService(IAuthenticationService inner, WebSessions sessions, WebSideMarker marker) : IAuthenticationService
+internal sealed class SessionAuthenticationService(IAuthenticationService inner, WebSessions sessions, WebSideMarker marker)
+    : IAuthenticationService
 {
     // The schemes whose tickets are being checked. There may be several, because one can forward to another.
     private static readonly AsyncLocal<string[]?> Checked = new();
@@ -41,7 +42,7 @@ internal sealed class SessionAuthenticationService(IAuthenticationService inner,
     {
         var usedScheme = scheme ?? (await SchemesOf(context).GetDefaultSignInSchemeAsync())?.Name;
         var cause = await CauseAsync(context, usedScheme, principal, properties);
-        // ASP.NET Core Identity also uses that scheme for what comes before a sign-in: the first of two factors, and the options of a passkey.
+        // ASP.NET Core Identity uses that scheme before a sign-in, for the first of two factors and for the options of a passkey.
         var changesId = sessions.Options.RotateIdAtSignIn && cause is not TicketCause.Renewal
             && scheme != IdentityConstants.TwoFactorUserIdScheme;
         // After the start of the response, authentication cannot send its cookie either, and reports that.
@@ -122,7 +123,8 @@ internal sealed class SessionAuthenticationService(IAuthenticationService inner,
         context.Features.Set(session);
         context.Response.OnStarting(() =>
         {
-            if (context.Features.Get<ISessionFeature>() is null) new ResponseCookieWriter(context, sessions).Write(session, hasFailed: false);
+            if (context.Features.Get<ISessionFeature>() is null)
+                new ResponseCookieWriter(context, sessions).Write(session, hasFailed: false);
             return Task.CompletedTask;
         });
         return session;

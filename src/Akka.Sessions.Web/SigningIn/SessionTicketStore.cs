@@ -105,7 +105,8 @@ internal sealed class SessionTicketStore(
     public async Task RemoveAsync(string key, HttpContext httpContext, CancellationToken cancellationToken)
     {
         var noted = TicketRequestState.Of(httpContext)[key];
-        var session = SessionAuthenticationService.Cause is TicketCause.SignOut ? await Stored.FindAsync(noted.Id, cancellationToken) : null;
+        var isSignOut = SessionAuthenticationService.Cause is TicketCause.SignOut;
+        var session = isSignOut ? await Stored.FindAsync(noted.Id, cancellationToken) : null;
         (noted.End, noted.Id) = (await Stored.EndAsync(noted.Id, cancellationToken), null);
         // The response with a follower's cookie may reach the browser after this one.
         foreach (var follower in TicketContent.FollowersOf(session)) await Stored.EndAsync(follower, cancellationToken);

@@ -31,7 +31,8 @@ internal sealed class StoredTickets(WebSessions sessions, TimeProvider clock, Ak
             throw new MissedCommitException($"The sign-in missed commit level {receipt.Level}; nobody was signed in.", receipt, null);
         }
 
-        var ended = await TicketLimit.EndSurplusAsync(sessions.Manager, session, TicketId.Parse(former)?.Session, options, cancellationToken);
+        var ended = await TicketLimit.EndSurplusAsync(
+            sessions.Manager, session, TicketId.Parse(former)?.Session, options, cancellationToken);
         if (ended > 0) sessions.Log.OldestTicketsEnded(ended, session.Id.ToString());
         return new TicketId(session.Id, receipt.Token).ToText();
     }

@@ -56,7 +56,7 @@ internal static class TicketContent
         if (isRenewed && ticket.Properties.ExpiresUtc is { } expires) EndAfter(session, expires - now);
     }
 
-    /// <summary>Lets the ticket end soon, however often it is used. It does not count as a sign-in any more, and can't be renewed.</summary>
+    /// <summary>Lets the ticket end soon, however often it is used. It no longer counts as a sign-in, and can't be renewed.</summary>
     public static bool Retire(IReplicatedSession session, TimeSpan life)
     {
         var scope = session.Scope(ScopeName);

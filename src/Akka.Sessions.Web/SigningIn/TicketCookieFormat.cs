@@ -17,7 +17,8 @@ internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket>
 
     public string Protect(AuthenticationTicket data) => Completed(data) is { } ticket ? inner.Protect(ticket) : "";
 
-    public string Protect(AuthenticationTicket data, string? purpose) => Completed(data) is { } ticket ? inner.Protect(ticket, purpose) : "";
+    public string Protect(AuthenticationTicket data, string? purpose) =>
+        Completed(data) is { } ticket ? inner.Protect(ticket, purpose) : "";
 
     public AuthenticationTicket? Unprotect(string? protectedText) => Noted(inner.Unprotect(protectedText));
 
@@ -27,8 +28,8 @@ internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket>
     private AuthenticationTicket? Completed(AuthenticationTicket data)
     {
         if (request.HttpContext is not { } context || data.Principal.FindFirst(IdClaim) is not { } claim) return data;
-        if (TicketRequestState.Of(context)[claim.Value] is not { IsRefused: false, Id: { } ticketId } noted) return null;
-        var identity = new ClaimsIdentity([new(IdClaim, ticketId, ClaimValueTypes.String, claim.Issuer)], claim.Subject?.AuthenticationType);
+        if (TicketRequestState.Of(context)[claim.Value] is not { IsRefused: false, Id: { } id } noted) return null;
+        var identity = new ClaimsIdentity([new(IdClaim, id, ClaimValueTypes.String, claim.Issuer)], claim.Subject?.AuthenticationType);
         var properties = data.Properties.Clone();
         noted.Times?.WriteTo(properties);
         return new(new ClaimsPrincipal(identity), properties, data.AuthenticationScheme);

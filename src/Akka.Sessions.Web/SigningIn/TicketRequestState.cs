@@ -11,7 +11,7 @@ internal sealed class TicketRequestState
     private readonly Dictionary<string, TicketState> _tickets = new(StringComparer.Ordinal);
 
     /// <summary>Returns the notes for the id that cookie authentication knows.</summary>
-    public TicketState this[string ticketId] => _tickets.TryGetValue(ticketId, out var ticket) ? ticket : _tickets[ticketId] = new() { Id = ticketId };
+    public TicketState this[string id] => _tickets.TryGetValue(id, out var ticket) ? ticket : _tickets[id] = new() { Id = id };
 
     public static TicketRequestState Of(HttpContext context)
     {
