@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.DistributedData;
 using Akka.Hosting;
 using Akka.Sessions.Node;
+using Akka.Sessions.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -34,13 +35,15 @@ public static class AkkaSessionsHostingExtensions
     /// <summary>
     /// Does the same, and takes the address of this node from <see cref="SessionsOptions.Nodes"/>, as far as the application has not set it.
     /// Without that list and an address, the node is alone. If a name in the list does not lead to this machine yet, the call blocks for up to a
-    /// minute. Call it after all that sets remoting and clustering.
+    /// minute. With a <see cref="SessionsOptions.Secret"/>, the actor system gets the sessions' transport, and all its members need the secret.
+    /// Call it after all that sets remoting and clustering.
     /// </summary>
     /// <param name="akka">The builder of <c>AddAkka</c>.</param>
     /// <param name="services">The service provider that <c>AddAkka</c> passes together with the builder.</param>
     /// <exception cref="ArgumentNullException">An argument is <see langword="null"/>.</exception>
     /// <exception cref="InvalidOperationException">The sessions were not added to the services.</exception>
-    /// <exception cref="SessionSettingsException">The list can't be read, or does not name this machine.</exception>
+    /// <exception cref="SessionSettingsException">The list can't be read, or does not name this machine. Or the secret is
+    /// too short, or the configuration asks for another transport beside it.</exception>
     public static AkkaConfigurationBuilder WithSessions(this AkkaConfigurationBuilder akka, IServiceProvider services)
     {
         ArgumentNullException.ThrowIfNull(akka);
@@ -49,6 +52,8 @@ public static class AkkaSessionsHostingExtensions
             "There are no sessions for this actor system. Call builder.Services.AddAkkaSessions(), or without a web server AddSessionManager().");
         var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         var typed = akka.Configuration.GetOrElse(Config.Empty);
+        if (services.GetRequiredService<PortProtection>().SetupFor(typed) is { } transport)
+            akka.AddSetup(transport).AddHocon(TransportSetup.Hocon, HoconAddMode.Prepend);
         // AddAkka configures its builder synchronously.
         var place = Blocking.Wait(Task.Run(() => places.ChooseAsync(typed, stopping), stopping));
         return akka

@@ -25,6 +25,14 @@ public class SessionsOptions
     public string? Nodes { get; set; }
 
     /// <summary>
+    /// A random text of at least 20 characters, the same on each node. Only nodes that have it get into the cluster, and everything between
+    /// them is encrypted. To change it node by node, first set <c>"new, old"</c> everywhere, and then <c>"new"</c>. If there was no secret
+    /// before, write <c>none</c> for the old one (<c>docs/security.md</c>). The host doesn't start if the text is empty or too short.
+    /// <value>Default: no secret, and a warning if other machines can reach the node. <c>"none"</c> leaves out the warning.</value>
+    /// </summary>
+    public string? Secret { get; set; }
+
+    /// <summary>
     /// The name of the actor system, if the application has none of its own. It is part of every address, so all nodes of a cluster
     /// need the same. The host doesn't start if a seed node has another. <value>Default: <c>sessions</c>; with <see cref="Nodes"/> the
     /// names of the application and its environment, such as <c>Shop-Production</c>.</value>

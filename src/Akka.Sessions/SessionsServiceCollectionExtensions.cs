@@ -42,6 +42,7 @@ public static class SessionsServiceCollectionExtensions
         services.AddSingleton<IHolderRoutes, HolderRoutes>();
         services.AddTransient<GivenSystem>();
         services.AddSingleton<EndpointSelector>();
+        services.AddSingleton<PortProtection>();
         services.AddSingleton<SessionsHostedService>();
         services.AddHostedService(provider => provider.GetRequiredService<SessionsHostedService>());
         return services;

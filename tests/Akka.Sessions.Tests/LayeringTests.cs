@@ -6,7 +6,7 @@ namespace Akka.Sessions.Tests;
 public sealed partial class LayeringTests
 {
     // They make the actor system and read its configuration, or are what applications call on their own threads.
-    private static readonly string[] Hosts = ["DistributedCache", "Hocon", "Hosting", "Node", "Settings"];
+    private static readonly string[] Hosts = ["DistributedCache", "Hocon", "Hosting", "Node", "Settings", "Sockets"];
 
     // The actors, and what they send and are sent with.
     private static readonly string[] Shells =

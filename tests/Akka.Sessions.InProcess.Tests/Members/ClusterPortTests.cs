@@ -110,21 +110,24 @@ public sealed class ClusterPortTests
         await system.Terminate();
     }
 
-    [Fact]
-    public async Task What_is_no_node_and_talks_to_the_cluster_port_costs_one_line_and_the_node_lives_on()
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData(Sockets.SecretNode.WithDotNetty, 1)]
+    public async Task What_is_no_node_and_talks_to_the_cluster_port_costs_at_most_one_line_and_the_node_lives_on(string transport, int lines)
     {
         var log = new RecordedLog();
         var port = FreePorts.FindOne();
-        var system = Start(At(port) + $"\nakka.cluster.seed-nodes = [\"akka.tcp://sessions@127.0.0.1:{port}\"]", log);
+        var system = Start(At(port) + $"\nakka.cluster.seed-nodes = [\"akka.tcp://sessions@127.0.0.1:{port}\"]\n{transport}", log);
         await Eventually.HoldsAsync("a cluster", () => Akka.Cluster.Cluster.Get(system).IsUp);
 
         for (var i = 0; i < 3; i++) await TalkAsync(port);
 
-        await Eventually.HoldsAsync("the end of it", () => log.Says("Adjusted frame length"));
+        await Eventually.HoldsAsync("the end of it", () => lines == 0 || log.Says("Adjusted frame length"));
         system.Log.Warning("The last line.");
         await Eventually.HoldsAsync("all that was logged", () => log.Says("The last line."));
-        var said = Assert.Single(log.Lines, line => line.StartsWith("Error", StringComparison.Ordinal));
-        Assert.DoesNotContain('\n', said);
+        string[] said = [.. log.Lines.Where(line => line.StartsWith("Error", StringComparison.Ordinal) || line.Contains("[230", StringComparison.Ordinal))];
+        Assert.Equal(lines, said.Length);
+        Assert.All(said, line => Assert.DoesNotContain('\n', line));
         Assert.True(Akka.Cluster.Cluster.Get(system).IsUp);
         await system.Terminate();
     }

@@ -22,6 +22,9 @@ internal sealed class OwnedActorSystem(string name, Config config, ILoggerFactor
 
     public IReadOnlyList<string> SeedNodes => [.. config.GetStringList(Seeds, []).Select(seed => Address.Parse(seed).ToString())];
 
+    /// <summary>What other nodes must know to get in.</summary>
+    public ClusterSecret? Secret { get; init; }
+
     public string PortSetting => list?.PortSetting ?? SystemFactory.PortKey;
 
     public ActorSystem Start(NodeEndpoint? place)
@@ -29,7 +32,7 @@ internal sealed class OwnedActorSystem(string name, Config config, ILoggerFactor
         var complete = place is null ? config : list!.Complete(place);
         if (list is null && complete.GetStringList(Seeds, []).Count == 0)
             complete = complete.SafeWithFallback(ConfigurationFactory.ParseString(ForDiscovery));
-        return SystemFactory.Create(name, complete, loggers, PortSetting, overrides: WithoutSeeds);
+        return SystemFactory.Create(name, complete, loggers, PortSetting, overrides: WithoutSeeds, Secret);
     }
 
     public Task EndAsync(ActorSystem system) => system.Terminate();

@@ -18,6 +18,7 @@ internal sealed class SessionsHostedService(
     IServiceProvider services,
     SessionManager manager,
     EndpointSelector places,
+    PortProtection protection,
     IOptions<SessionsOptions> options,
     IHostEnvironment environment,
     IHostApplicationLifetime lifetime,
@@ -46,6 +47,7 @@ internal sealed class SessionsHostedService(
         var runner = new NodeRunner(plan with { Keys = new(services.GetService<ISharedKeys>(), _log) }, manager, clock, loggers);
         runner.Start();
         (_plan, _runner) = (plan, runner);
+        if (!places.Start.IsByTool) protection.LogState(runner.System);
         if (plan.Place is { } place) places.LogLoneliness(place with { Nodes = place.Nodes ?? plan.Source.SeedNodes }, runner.Node);
         if (plan.Source is BorrowedActorSystem borrowed)
         {
@@ -111,12 +113,13 @@ internal sealed class SessionsHostedService(
         var typed = places.Start.IsByTool
             ? Config.Empty
             : NodeConfig.Typed(options.Value, environment.ContentRootPath, services.GetService<IConfiguration>(), _log.DoubtfulConfiguration);
+        var secret = places.Start.IsByTool ? null : protection.Secret;
         var place = await places.ChooseAsync(typed, cancellationToken);
         var config = NodeConfig.Complete(typed, place);
         // The settings are checked before anything is started.
         var settings = SettingsIn(config, typed);
         if (place.IsAlone) settings = KeptInDevelopment(settings);
-        return new(new OwnedActorSystem(place.SystemName, config, loggers, places.List), settings, Recovery.NewActorSystem)
+        return new(new OwnedActorSystem(place.SystemName, config, loggers, places.List) { Secret = secret }, settings, Recovery.NewActorSystem)
         {
             Place = place, List = places.List,
         };
@@ -127,6 +130,7 @@ internal sealed class SessionsHostedService(
         var config = NodeConfig.Read(options.Value, given, services.GetService<IConfiguration>(), _log.DoubtfulConfiguration);
         var settings = SettingsIn(config, given.Settings.Config);
         var cluster = SystemRequirements.ClusterOf(given);
+        protection.RequireSecretIn(given);
         if (string.IsNullOrWhiteSpace(options.Value.Nodes) && JoinRequirements.IsAlone(cluster)) settings = KeptInDevelopment(settings);
         JoinRequirements.Warn(given, _log);
         var (source, place) = (new BorrowedActorSystem(given, lifetime, _log), await places.FindAsync(given));

@@ -11,7 +11,7 @@ internal static class SessionsSection
 
     /// <param name="options">Gets the values of the section. They may be the options of the web side, which have more properties.</param>
     /// <param name="configuration">The application's configuration, if it has one.</param>
-    /// <exception cref="SessionSettingsException">The nodes are a list.</exception>
+    /// <exception cref="SessionSettingsException">The nodes or the secrets are a list.</exception>
     public static void Bind(SessionsOptions options, IConfiguration? configuration)
     {
         if (configuration?.GetSection(Name) is not { } section) return;
@@ -21,6 +21,9 @@ internal static class SessionsSection
                 $"{Name}:{Nodes} is a list. Write one text, \"10.0.0.1, 10.0.0.2\". If several files have a list, .NET mixes their "
                 + "entries, and a node could join the wrong cluster.");
         }
+
+        if (section.GetSection(nameof(SessionsOptions.Secret)).GetChildren().Any())
+            throw new SessionSettingsException($"{ClusterSecret.Setting} is a list. Write one text, \"<new secret>, <old secret>\".");
 
         // Without a web side, the section may still have its options.
         section.Bind(options, binder => binder.ErrorOnUnknownConfiguration = options.GetType() != typeof(SessionsOptions));

@@ -17,15 +17,19 @@ internal static class SystemFactory
     /// <param name="loggers">Where it logs.</param>
     /// <param name="portSetting">The setting that has its port, for a message if another process listens there.</param>
     /// <param name="overrides">HOCON that wins over the configuration, after that has been checked.</param>
+    /// <param name="secret">What other nodes must know to get in.</param>
     /// <exception cref="SessionSettingsException">The system can't start with that configuration, or no cluster would let it
     /// in.</exception>
     public static ActorSystem Create(
-        string name, Config config, ILoggerFactory loggers, string portSetting = PortKey, string? overrides = null)
+        string name, Config config, ILoggerFactory loggers, string portSetting = PortKey, string? overrides = null, ClusterSecret? secret = null)
     {
         if (JoinRequirements.Unmet(name, config).FirstOrDefault() is { } unmet) throw new SessionSettingsException(unmet);
         if (overrides is not null) config = ConfigurationFactory.ParseString(overrides).WithFallback(config);
+        var transport = TransportSetup.For(config, secret ?? ClusterSecret.None, loggers.CreateLogger("Akka.Sessions"));
+        if (transport is not null) config = config.WithFallback(ConfigurationFactory.ParseString(TransportSetup.HoconWithDispatchers));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new HostLoggerSetup(loggers));
-        if (ClusterTls.SetupOf(config) is { } tls) setup = setup.And(tls);
+        if (transport is not null) setup = setup.And(transport);
+        else if (AuthorityTls.Of(config) is { } authority) setup = setup.And(authority.ForDotNetty);
         try
         {
             return ActorSystem.Create(name, setup);

@@ -59,7 +59,10 @@ internal sealed class JoinRules(KnownNodes nodes, TimeSpan begun, IReadOnlyList<
         var asked =
             Array.Find(members, node => node.Address == _asked?.Address && node.Card!.Oldest == oldest && latest.At - node.At < Turn);
         // If this node joined, the cluster would soon remove it or the member that it can't reach.
-        if (nodes.At(latest.Card!.Reachable, now).FirstOrDefault(node => node.Finding is Finding.NoAnswer or Finding.Slow) is { } silent)
+        KnownNode[] reachable = [.. nodes.At(latest.Card!.Reachable, now)];
+        if (Array.Find(reachable, node => node.DiffersInSecret) is { } refusing)
+            return (asked is null ? Ask(null, now) : null, ReadinessRules.Describe(refusing));
+        if (Array.Find(reachable, node => node.Finding is Finding.NoAnswer or Finding.Slow) is { } silent)
             return (asked is null ? Ask(null, now) : null, $"the node at {silent.Place}, which is in the cluster, has not answered yet");
         var entrance = asked ?? latest;
         return (Ask(entrance.Address, now), $"the node at {entrance.Place} has not let this node in yet");
@@ -70,7 +73,12 @@ internal sealed class JoinRules(KnownNodes nodes, TimeSpan begun, IReadOnlyList<
     private string? AwaitedToFound(KnownNode[] listed, TimeSpan now)
     {
         if (nodes.Evidence.FoundingOrder is not { } order)
-            return listed.Length > 0 ? ReadinessRules.Describe(listed[0]) : Absences.WithoutCluster.Awaited;
+        {
+            return listed.Length > 0
+                ? ReadinessRules.Describe(Array.Find(listed, NeedsAttention) ?? listed[0])
+                : Absences.WithoutCluster.Awaited;
+        }
+
         if (nodes.Ours(now).FirstOrDefault(node => GoesFirst(node, order)) is { } first)
             return $"the node at {first.Place} has not started the cluster yet";
         if (nodes.List.MayGrow && now - begun < LifecycleTimeouts.Closed) return "the list may soon lead to more nodes";
@@ -78,8 +86,10 @@ internal sealed class JoinRules(KnownNodes nodes, TimeSpan begun, IReadOnlyList<
         var unknown = Array.Find(listed, node =>
             (node.Finding is Finding.WithoutCard || nodes.PresenceOf(node, now) is Presence.Unknown)
                 && now - begun < nodes.TimeoutFor(node, now));
-        return unknown is null ? null : ReadinessRules.Describe(Array.Find(listed, ReadinessRules.HasSessionsOutOfReach) ?? unknown);
+        return unknown is null ? null : ReadinessRules.Describe(Array.Find(listed, NeedsAttention) ?? unknown);
     }
+
+    private static bool NeedsAttention(KnownNode node) => node.DiffersInSecret || ReadinessRules.HasSessionsOutOfReach(node);
 
     // Earlier releases go by the position in the list.
     private bool GoesFirst(KnownNode other, int order) => other.Card!.Evidence is { } theirs

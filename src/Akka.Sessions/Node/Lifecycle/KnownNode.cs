@@ -37,6 +37,15 @@ internal enum Finding
 
     /// <summary>A node that has removed this one, or was removed by it. They can't talk until one has another actor system.</summary>
     Barred,
+
+    /// <summary>A node that asks for a secret, while this node has none.</summary>
+    NeedsSecret,
+
+    /// <summary>A node that doesn't have this node's secret, and lets in everybody.</summary>
+    LacksSecret,
+
+    /// <summary>A node that asks for another secret than this node has.</summary>
+    OtherSecret,
 }
 
 /// <summary>What this node knows of one address.</summary>
@@ -51,6 +60,9 @@ internal sealed record KnownNode(string Address, Finding Finding, TimeSpan Since
 
     /// <summary>The node has said that it has sessions.</summary>
     public bool HasSessions { get; init; }
+
+    /// <summary>That node and this one have no secret in common, so they can't talk.</summary>
+    public bool DiffersInSecret => Finding is Finding.NeedsSecret or Finding.LacksSecret or Finding.OtherSecret;
 
     /// <summary>The host and the port.</summary>
     public string Place => ListedNodes.PlaceOf(Address);

@@ -80,7 +80,7 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
 
     /// <summary>Takes the result of a probe.</summary>
     /// <param name="address">Where the probe went.</param>
-    /// <param name="finding">No answer, slow or closed.</param>
+    /// <param name="finding">No answer, slow, closed, or how the secrets differ.</param>
     /// <param name="name">The address that the node there has for itself; null if it has not said that.</param>
     /// <param name="begun">When the probe began. A card that has come since then is newer.</param>
     public void OnProbe(string address, Finding finding, string? name, TimeSpan begun)
@@ -92,6 +92,9 @@ internal sealed class KnownNodes(LifecycleTimeouts timeouts)
             Withdraw(former);
         }
 
+        // A node that is busy for a moment still has the secret that it had.
+        var isSilent = name is null && finding is Finding.NoAnswer or Finding.Slow;
+        if (isSilent && _probes.GetValueOrDefault(address) is { DiffersInSecret: true } last && begun - last.At <= timeouts.Short) return;
         if (name == Self.Member.Address) finding = Finding.Self;
         Note(_probes, address, new(name ?? (finding is Finding.Closed ? address : former), finding, begun, begun));
     }

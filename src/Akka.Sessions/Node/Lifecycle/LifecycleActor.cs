@@ -187,6 +187,7 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
 
     private static PortProbe ProbeOf(ActorSystem system, TimeProvider clock) => new(
         Cluster.Cluster.Get(system).SelfAddress,
+        TransportSetup.Of(system).Security as ClusterSecret ?? ClusterSecret.None,
         system.Settings.Config.GetBoolean(SystemRequirements.Version6Key) ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork,
         clock,
         Dns.GetHostAddressesAsync);

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
@@ -10,7 +9,7 @@ namespace Akka.Sessions.Lifecycle;
 /// <summary>What a probe has found.</summary>
 /// <param name="Address">Where the probe went.</param>
 /// <param name="Begun">The uptime at which it began.</param>
-/// <param name="Finding">No answer, slow or closed.</param>
+/// <param name="Finding">No answer, slow, closed, or how the secrets differ.</param>
 /// <param name="Name">The address that the node there has for itself; null if it has not said that.</param>
 internal sealed record ProbeResult(Address Address, TimeSpan Begun, Finding Finding, Address? Name = null);
 
@@ -19,18 +18,18 @@ internal sealed record ProbeResult(Address Address, TimeSpan Begun, Finding Find
 /// there.
 /// </summary>
 /// <param name="self">The address of this node.</param>
+/// <param name="secret">The secret of this node.</param>
 /// <param name="family">The kind of IP address to which Akka.NET connects if it has a name.</param>
 /// <param name="clock">The time.</param>
 /// <param name="resolve">Returns the IP addresses of a name.</param>
 internal sealed class PortProbe(
-    Address self, AddressFamily family, TimeProvider clock, Func<string, CancellationToken, Task<IPAddress[]>> resolve)
+    Address self, ClusterSecret secret, AddressFamily family, TimeProvider clock, Func<string, CancellationToken, Task<IPAddress[]>> resolve)
 {
     private const string Scheme = "akka.";
     private const string TlsScheme = "akka.ssl.tcp";
 
     // The other side takes this question for a node's, so it comes from a name that no node has.
     private const string Asker = "akka-sessions-question";
-    private const int LongestAnswer = 4096;
 
     // A resolver tries several name servers for 5 s each.
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(20);
@@ -38,6 +37,8 @@ internal sealed class PortProbe(
     // The machine answers this, however busy the process is. After that time, a new attempt is quicker than the next retry of TCP.
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2.5);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
+
+    private Finding Refused => secret.IsSet ? Finding.OtherSecret : Finding.NeedsSecret;
 
     /// <summary>
     /// Begins a connection as Akka.NET does. In every release, each side then says what it calls itself, even if it drops all messages to
@@ -49,16 +50,17 @@ internal sealed class PortProbe(
         try
         {
             if (await AddressOfAsync(address.Host) is not { } ip) return result;
-            using var client = new TcpClient(ip.AddressFamily);
-            using var connecting = new CancellationTokenSource(ConnectTimeout, clock);
-            await client.ConnectAsync(ip, address.Port!.Value, connecting.Token);
-            result = result with { Finding = Finding.Slow };
-            // With TLS, only Akka.NET itself can go on.
-            if (self.Protocol == TlsScheme) return result with { Name = address };
-            using var asking = new CancellationTokenSource(AnswerTimeout, clock);
-            return await AskNameAsync(client.GetStream(), asking.Token) is { } name
-                ? result with { Name = name }
-                : result with { Finding = Finding.NoAnswer };
+            using var asking = new CancellationTokenSource(ConnectTimeout + AnswerTimeout, clock);
+            var (finding, name) = await AskAsync(OpenAsync, address, asking.Token);
+            return result with { Finding = finding, Name = name };
+
+            async Task<SocketStream> OpenAsync()
+            {
+                using var connecting = new CancellationTokenSource(ConnectTimeout, clock);
+                var socket = await SocketStream.ConnectAsync(new(ip, address.Port!.Value), connecting.Token);
+                result = result with { Finding = Finding.Slow };
+                return socket;
+            }
         }
         catch (OperationCanceledException)
         {
@@ -68,7 +70,7 @@ internal sealed class PortProbe(
         {
             return result with { Finding = Finding.Closed };
         }
-        catch (Exception e) when (e is SocketException or IOException or InvalidProtocolBufferException or ArgumentException)
+        catch (Exception e) when (e is SocketException or IOException or InvalidDataException or ArgumentException)
         {
             // A proxy or another program has the port, and says nothing about the node.
             return result with { Finding = Finding.NoAnswer };
@@ -83,35 +85,52 @@ internal sealed class PortProbe(
         return (await resolve(host, lookup.Token).WaitAsync(lookup.Token)).LastOrDefault(found => found.AddressFamily == family);
     }
 
-    private async Task<Address?> AskNameAsync(NetworkStream there, CancellationToken cancellationToken)
+    private async Task<(Finding, Address?)> AskAsync(Func<Task<SocketStream>> open, Address address, CancellationToken cancellationToken)
+    {
+        // With the certificates of an authority, only the transport itself can go on.
+        if (self.Protocol == TlsScheme)
+        {
+            await using var socket = await open();
+            return (Finding.Slow, address);
+        }
+
+        try
+        {
+            using var connection = await secret.ConnectAsync(open, cancellationToken);
+            return await AskNameAsync(connection.Stream, cancellationToken) is { } name ? (Finding.Slow, name) : (Finding.NoAnswer, null);
+        }
+        catch (SecretRefusedException)
+        {
+            return (secret.AllowsPlain ? Refused : await AskWhyRefusedAsync(await open(), cancellationToken), null);
+        }
+    }
+
+    // This answer comes without TLS, so it is only good for telling a person what is wrong.
+    private async Task<Finding> AskWhyRefusedAsync(SocketStream socket, CancellationToken cancellationToken)
+    {
+        await using var plain = socket;
+        try
+        {
+            return await AskNameAsync(plain, cancellationToken) is null ? Finding.NoAnswer : Finding.LacksSecret;
+        }
+        catch (SecretRefusedException)
+        {
+            return Refused;
+        }
+    }
+
+    private async Task<Address?> AskNameAsync(Stream there, CancellationToken cancellationToken)
     {
         var origin = new RemotingAddress { System = Asker, Host = self.Host, Port = (uint)self.Port!.Value, Protocol = self.Protocol[Scheme.Length..] };
-        await WriteAsync(there, new() { Step = RemotingStep.Associate, Introduction = new() { Origin = origin, Incarnation = 1 } }, cancellationToken);
-        var answer = await ReadAsync(there, cancellationToken);
+        Write(there, new() { Step = RemotingStep.Associate, Introduction = new() { Origin = origin, Incarnation = 1 } });
+        var answer = RemotingMessage.Parser.ParseFrom(await Frames.ReadAsync(there, Frames.FirstFrameLimit, cancellationToken));
         // Otherwise the other side would log that the connection has failed.
-        await WriteAsync(there, new() { Step = RemotingStep.ShutDown }, cancellationToken);
-        return answer?.Instruction?.Introduction?.Origin is { System.Length: > 0, Host.Length: > 0 } its
+        Write(there, new() { Step = RemotingStep.ShutDown });
+        return answer.Instruction?.Introduction?.Origin is { System.Length: > 0, Host.Length: > 0 } its
             ? new(Scheme + its.Protocol, its.System, its.Host, (int)its.Port)
             : null;
     }
 
-    private static async Task WriteAsync(NetworkStream there, RemotingInstruction instruction, CancellationToken cancellationToken)
-    {
-        var message = new RemotingMessage { Instruction = instruction }.ToByteArray();
-        var frame = new byte[sizeof(int) + message.Length];
-        BinaryPrimitives.WriteInt32LittleEndian(frame, message.Length);
-        message.CopyTo(frame, sizeof(int));
-        await there.WriteAsync(frame, cancellationToken);
-    }
-
-    private static async Task<RemotingMessage?> ReadAsync(NetworkStream there, CancellationToken cancellationToken)
-    {
-        var length = new byte[sizeof(int)];
-        await there.ReadExactlyAsync(length, cancellationToken);
-        var size = BinaryPrimitives.ReadInt32LittleEndian(length);
-        if (size is <= 0 or > LongestAnswer) return null;
-        var message = new byte[size];
-        await there.ReadExactlyAsync(message, cancellationToken);
-        return RemotingMessage.Parser.ParseFrom(message);
-    }
+    private static void Write(Stream there, RemotingInstruction instruction) =>
+        Frames.Write(there, new RemotingMessage { Instruction = instruction }.ToByteArray());
 }

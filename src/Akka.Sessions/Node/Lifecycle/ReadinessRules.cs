@@ -29,6 +29,11 @@ internal sealed class ReadinessRules(KnownNodes nodes, LifecycleTimeouts timeout
             + "its sessions come along. Otherwise remove it from the list, and list no name that leads to it",
         Finding.Unconfirmed => "has another list of nodes, so it may belong to another cluster. Perhaps a name server still gives an old "
             + "address. If it belongs to this cluster, add an entry of its list to AkkaSessions:Nodes",
+        Finding.NeedsSecret => $"asks for a secret, and this node has none. Give all nodes the same {ClusterSecret.Setting}",
+        Finding.LacksSecret => "doesn't have this node's secret, and lets in nodes without one. To switch on the secret in a running "
+            + $"cluster, first set {ClusterSecret.Setting} to \"<secret>, none\" on all nodes",
+        Finding.OtherSecret => $"has another secret. To change the secret in a running cluster, first set {ClusterSecret.Setting} to "
+            + "\"<new>, <old>\" on all nodes",
         _ => "is not in this cluster yet",
     };
 
@@ -88,6 +93,9 @@ internal sealed class ReadinessRules(KnownNodes nodes, LifecycleTimeouts timeout
 
     private string? AwaitedOutside(KnownNode[] outside, OwnCluster here, TimeSpan now)
     {
+        // Nobody can tell whose secret is the right one, so the bigger group serves.
+        var refusing = Array.FindAll(outside, node => node.DiffersInSecret && nodes.PositionOf(node.Address) is not null);
+        if (refusing.Length >= Math.Max(1, here.Holders.Count)) return Describe(refusing[0]);
         var age = now - begun;
         if (age < timeouts.Long && nodes.CardsWithin(UnderWay, now).FirstOrDefault(card => IsUnderWay(card, here)) is { } coming)
             return $"the node at {ListedNodes.PlaceOf(coming.Member.Address)} has sessions, and is not in this cluster yet";

@@ -15,7 +15,12 @@ internal sealed class ActorOffersPort(IActorRef manager) : IOffersPort
 {
     public void ToManager(object message) => manager.Tell(message, ActorRefs.NoSender);
 
-    // Through the thread pool: if told directly, the manager would publish a batch for each write.
-    public void PublishSoon() => ThreadPool.UnsafeQueueUserWorkItem(
-        static manager => manager.Tell(Signal.Publish, ActorRefs.NoSender), manager, preferLocal: false);
+    // On a busy node the signal queues behind the waiting requests, so that their writes share the batch.
+    public void PublishSoon()
+    {
+        if (ThreadPool.PendingWorkItemCount == 0) Publish(manager);
+        else ThreadPool.UnsafeQueueUserWorkItem(Publish, manager, preferLocal: false);
+    }
+
+    private static void Publish(IActorRef manager) => manager.Tell(Signal.Publish, ActorRefs.NoSender);
 }

@@ -50,6 +50,6 @@ public sealed class PortProbeTests : IDisposable
     public void Dispose() => _port.Dispose();
 
     private Task<ProbeResult> ProbeAsync() =>
-        new PortProbe(Address.Parse("akka.tcp://shop@127.0.0.1:4053"), AddressFamily.InterNetwork, _clock, (_, _) => _lookup.Task)
+        new PortProbe(Address.Parse("akka.tcp://shop@127.0.0.1:4053"), ClusterSecret.None, AddressFamily.InterNetwork, _clock, (_, _) => _lookup.Task)
             .ProbeAsync(new("akka.tcp", "shop", "web1", ((IPEndPoint)_port.LocalEndPoint!).Port));
 }

@@ -25,6 +25,49 @@ public sealed class ReadinessRulesTests
         Assert.Equal(mayLack, b.Life.Absences.MayLackSessions);
     }
 
+    [Theory]
+    [InlineData((int)Finding.NeedsSecret, "asks for a secret")]
+    [InlineData((int)Finding.LacksSecret, "<secret>, none")]
+    [InlineData((int)Finding.OtherSecret, "<new>, <old>")]
+    public void A_node_whose_secret_differs_never_becomes_ready_alone_even_with_sessions_or_if_the_other_node_is_busy(int finding, string said)
+    {
+        var b = new LifeOfB(A, B) { Here = ClusterOf(B) with { Sessions = 1 } };
+        b.Finds(A, (Finding)finding);
+        b.Run(1000);
+        b.Finds(A, Finding.Slow);
+        b.Run(20);
+
+        Assert.Contains(said, b.Awaited, StringComparison.Ordinal);
+
+        b.Finds(A, Finding.Closed);
+        b.Run(1);
+        Assert.Null(b.Awaited);
+    }
+
+    [Fact]
+    public void Nodes_that_outnumber_those_with_another_secret_serve_and_name_them()
+    {
+        var b = new LifeOfB(A, B, C) { Here = ClusterOf(B, A) };
+        b.Answers(b.CardOf(A) with { Oldest = A });
+        b.Finds(C, Finding.OtherSecret);
+
+        b.Run(31);
+
+        Assert.Null(b.Awaited);
+        Assert.Contains("10.0.0.3:4053 has another secret", Assert.Single(b.Life.Absences.Missing), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_does_not_join_a_cluster_in_which_one_member_lacks_its_secret()
+    {
+        var b = new LifeOfB(A, B, C);
+        b.Answers(b.CardOf(A) with { Oldest = A, Members = 2, Reachable = [A.Address, C.Address] });
+        b.Finds(C, Finding.OtherSecret);
+
+        Assert.Null(b.Run(1000).Step);
+        Assert.Contains("10.0.0.3:4053 has another secret", b.Awaited, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_node_that_joins_a_serving_cluster_waits_for_no_other_node_but_names_a_silent_one()
     {

@@ -1,43 +1,77 @@
+using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Sessions.InProcess.Tests.Cluster;
 using Microsoft.Extensions.Logging;
 
-namespace Akka.Sessions.InProcess.Tests.Members;
+namespace Akka.Sessions.InProcess.Tests.Sockets;
 
 /// <summary><c>tls.conf</c> as it stands, with certificates that the test makes.</summary>
-public sealed class ClusterTlsTests : IDisposable
+public sealed class AuthorityTlsTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-sessions-tls-").FullName;
     private readonly int _port = FreePorts.FindOne();
 
-    [Fact]
-    public async Task Nodes_of_one_authority_make_a_cluster_and_one_of_another_is_not_let_in()
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("", SecretNode.WithDotNetty)]
+    [InlineData(SecretNode.WithDotNetty, "")]
+    public async Task Nodes_of_one_authority_make_a_cluster_and_one_of_another_is_not_let_in(string firstTransport, string secondTransport)
     {
-        using var ours = NewAuthority("ours");
-        using var theirs = NewAuthority("theirs");
+        using var ours = Certificates.NewAuthority("ours");
+        using var theirs = Certificates.NewAuthority("theirs");
         var log = new RecordedLog();
-        var first = Start(_port, ours, "first", log);
+        var first = Start(_port, ours, "first", log, firstTransport);
         await Eventually.HoldsAsync("a cluster", () => Akka.Cluster.Cluster.Get(first).IsUp);
-        var second = Start(0, ours, "second", new());
+        var second = Start(0, ours, "second", new(), secondTransport);
         await Eventually.HoldsAsync("two members", () => Akka.Cluster.Cluster.Get(first).State.Members.Count == 2);
 
         var stranger = Start(0, ours, "stranger", new(), signer: theirs);
-        await Eventually.HoldsAsync("the stranger refused", () => log.Says("its certificate \"CN=stranger\" is not valid"));
+        await Eventually.HoldsAsync("the stranger refused", () => log.Says("Its certificate \"CN=stranger\" is not valid"));
 
         Assert.Equal(2, Akka.Cluster.Cluster.Get(first).State.Members.Count);
         await Task.WhenAll(first.Terminate(), second.Terminate(), stranger.Terminate());
     }
 
     [Fact]
-    public async Task Who_only_looks_whether_a_node_is_there_alarms_nobody()
+    public async Task The_certificate_of_an_unknown_caller_makes_the_node_fetch_nothing()
     {
-        using var ours = NewAuthority("ours");
+        using X509Certificate2 ours = Certificates.NewAuthority("ours"), theirs = Certificates.NewAuthority("theirs");
+        using var issuer = new TcpListener(IPAddress.Loopback, 0);
+        issuer.Start();
+        var node = Start(_port, ours, "node", new());
+
+        Assert.True(await Certificates.IsRefusedAsync(Certificates.CallAsync(_port, "node", Certificates.SignedBy(theirs, "caller", issuer))));
+
+        Assert.False(issuer.Pending());
+        await node.Terminate();
+    }
+
+    [Fact]
+    public async Task A_node_takes_its_certificate_from_a_folder_and_speaks_TLS_1_3()
+    {
+        using var ours = Certificates.NewAuthority("ours");
+        var folder = Directory.CreateDirectory(Path.Combine(_folder, "own")).FullName;
+        await File.WriteAllBytesAsync(Path.Combine(folder, "node.pfx"), Certificates.SignedBy(ours, "from the folder"));
+        var node = Start(_port, ours, "node", new(), $"akka.remote.dot-netty.tcp.ssl.certificate.path = \"{folder}\"");
+
+        var tls = await Certificates.CallAsync(_port, "node", Certificates.SignedBy(ours, "caller"));
+
+        Assert.Equal("CN=from the folder", tls.RemoteCertificate?.Subject);
+        if (OperatingSystem.IsLinux()) Assert.Equal(SslProtocols.Tls13, tls.SslProtocol);
+        Assert.False(await Certificates.IsRefusedAsync(Task.FromResult(tls)));
+        await node.Terminate();
+    }
+
+    [Fact]
+    public async Task With_DotNetty_a_caller_who_only_looks_whether_a_node_is_there_alarms_nobody()
+    {
+        using var ours = Certificates.NewAuthority("ours");
         var log = new RecordedLog();
-        var node = Start(_port, ours, "node", log);
+        var node = Start(_port, ours, "node", log, SecretNode.WithDotNetty);
         var refusals = 0;
         var listener = node.ActorOf(Props.Create(() => new Listener(() => Interlocked.Increment(ref refusals))));
         node.EventStream.Subscribe(listener, typeof(Warning));
@@ -58,7 +92,7 @@ public sealed class ClusterTlsTests : IDisposable
     [Fact]
     public void An_authority_that_cannot_be_read_is_named_at_the_start()
     {
-        using var ours = NewAuthority("ours");
+        using var ours = Certificates.NewAuthority("ours");
 
         var refused = Assert.Throws<SessionSettingsException>(
             () => Start(0, ours, "node", new(), "akka.sessions.certificate-authority = \"/nowhere/ca.crt\""));
@@ -73,7 +107,7 @@ public sealed class ClusterTlsTests : IDisposable
     {
         var (trusted, own) = (Path.Combine(_folder, $"{name}.ca.crt"), Path.Combine(_folder, $"{name}.pfx"));
         File.WriteAllText(trusted, authority.ExportCertificatePem());
-        File.WriteAllBytes(own, CertificateOf(name, signer ?? authority));
+        File.WriteAllBytes(own, Certificates.SignedBy(signer ?? authority, name));
         var options = new SessionsOptions
         {
             HoconFile = Path.Combine(Path.GetDirectoryName(HoconFiles.Tests)!, "tls.conf"),
@@ -93,26 +127,5 @@ public sealed class ClusterTlsTests : IDisposable
     {
         public Listener(Action onRefusal) =>
             Receive<Warning>(warning => $"{warning.Message}".Contains("TLS handshake", StringComparison.Ordinal), _ => onRefusal());
-    }
-
-    private static X509Certificate2 NewAuthority(string name)
-    {
-        using var key = RSA.Create(2048);
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        var now = TimeProvider.System.GetUtcNow();
-        return request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
-    }
-
-    private static byte[] CertificateOf(string name, X509Certificate2 authority)
-    {
-        using var key = RSA.Create(2048);
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-        request.CertificateExtensions.Add(
-            new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")], false));
-        using var signed = request.Create(
-            authority, new DateTimeOffset(authority.NotBefore), new DateTimeOffset(authority.NotAfter), RandomNumberGenerator.GetBytes(8));
-        using var whole = signed.CopyWithPrivateKey(key);
-        return whole.Export(X509ContentType.Pkcs12, "");
     }
 }

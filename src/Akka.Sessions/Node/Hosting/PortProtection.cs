@@ -1,0 +1,54 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Akka.Sessions.Hosting;
+
+/// <summary>Has the application's secret, and makes sure that the secret is never silently off.</summary>
+internal sealed class PortProtection(IOptions<SessionsOptions> options, ILoggerFactory loggers) : IDisposable
+{
+    private readonly ILogger _log = loggers.CreateLogger("Akka.Sessions");
+    private readonly Lazy<ClusterSecret> _secret = new(() => new(options.Value.Secret));
+
+    /// <exception cref="SessionSettingsException">The setting is no list of secrets.</exception>
+    public ClusterSecret Secret => _secret.Value;
+
+    /// <summary>Returns the setup for an actor system that the application is about to start; null if there is no secret.</summary>
+    /// <exception cref="SessionSettingsException">The configuration has a way past the secret.</exception>
+    public TransportSetup? SetupFor(Config typed) =>
+        Secret.IsSet ? TransportSetup.For(ConfigurationFactory.ParseString(TransportSetup.Hocon).SafeWithFallback(typed), Secret, _log) : null;
+
+    /// <summary>Refuses a running actor system that would let in nodes without the secret.</summary>
+    /// <exception cref="SessionSettingsException">It would.</exception>
+    public void RequireSecretIn(ActorSystem system)
+    {
+        if (!Secret.IsSet) return;
+        if (TransportSetup.Of(system).Security != Secret)
+        {
+            throw new SessionSettingsException(
+                $"{ClusterSecret.Setting} is set, but the application's actor system would let in nodes without it. With Akka.Hosting, call "
+                + "WithSessions(services). An actor system that is made in another way can't use a secret.");
+        }
+
+        // HOCON that was added later may have chosen another transport.
+        _ = TransportSetup.For(system.Settings.Config, Secret, _log);
+    }
+
+    /// <summary>Logs who can get in.</summary>
+    public void LogState(ActorSystem system)
+    {
+        var self = Cluster.Cluster.Get(system).SelfAddress;
+        var listensAt = system.Settings.Config.GetString($"{SystemRequirements.Transport}.hostname", "");
+        if (Secret is { IsSet: true, AllowsPlain: true }) _log.SecretOptional(Secret.Fingerprints);
+        else if (Secret.IsSet) _log.SecretRequired(Secret.Fingerprints);
+        // Whoever has written "none" knows it.
+        else if (options.Value.Secret is null && self.Protocol == "akka.tcp" && !ConfiguredAddress.IsLoopback(listensAt))
+            _log.WithoutSecret(self.Host, self.Port);
+    }
+
+    public void Dispose()
+    {
+        if (_secret.IsValueCreated) Secret.Dispose();
+    }
+}

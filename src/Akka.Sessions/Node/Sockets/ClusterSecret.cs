@@ -1,0 +1,102 @@
+using System.Net.Security;
+using System.Security.Authentication;
+
+namespace Akka.Sessions.Sockets;
+
+/// <summary>
+/// Lets two nodes connect if their lists in <see cref="SessionsOptions.Secret"/> have an entry in common. Addresses are the same with and
+/// without a secret, so a cluster stays one while its secret is switched on or changed.
+/// </summary>
+internal sealed class ClusterSecret : IConnectionSecurity, IDisposable
+{
+    public const string Setting = "AkkaSessions:Secret";
+
+    // If an earlier release allows frames of 16 MB, it takes the first message of TLS for the beginning of one, and says nothing.
+    private static readonly TimeSpan PlainFallbackTimeout = TimeSpan.FromSeconds(4);
+
+    private readonly SecretKey[] _keys;
+
+    /// <exception cref="SessionSettingsException">The text is no list of secrets.</exception>
+    public ClusterSecret(string? text)
+    {
+        (var secrets, AllowsPlain) = SecretList.Read(text);
+        _keys = [.. secrets.Select(secret => new SecretKey(secret))];
+    }
+
+    public static ClusterSecret None { get; } = new(text: null);
+
+    public string Scheme => "tcp";
+
+    public bool IsSet => _keys.Length > 0;
+
+    /// <summary>Whether this node also talks to nodes without a secret.</summary>
+    public bool AllowsPlain { get; }
+
+    public string Fingerprints => string.Join(", ", _keys.Select(key => key.Fingerprint));
+
+    /// <summary>Tries each secret in turn, and then a plain connection if that is allowed.</summary>
+    public async Task<Connection> ConnectAsync(Func<Task<SocketStream>> open, CancellationToken cancellationToken)
+    {
+        foreach (var key in _keys)
+        {
+            if (await TryConnectAsync(await open(), key, cancellationToken) is { } connection) return connection;
+        }
+
+        return AllowsPlain ? Connection.Plain(await open()) : throw new SecretRefusedException();
+    }
+
+    public async Task<Connection?> AcceptAsync(Caller caller, CancellationToken cancellationToken)
+    {
+        var (socket, start) = (caller.Socket, new byte[Frames.HeaderBytes]);
+        if (!await socket.PeekAsync(start, cancellationToken)) return null;
+        // The first byte isn't enough, because a frame of 278 bytes begins with it, too.
+        if (start is [22, 3, >= 1 and <= 4, _]) return IsSet ? await TryAcceptAsync(caller, cancellationToken) : null;
+        var isNode = Frames.MayBeFirst(start);
+        if (isNode && AllowsPlain) return Connection.Plain(socket);
+        if (isNode) socket.Write(Frames.Refusal);
+        socket.EndWriting();
+        // If a socket is closed with unread bytes, the caller may never see the answer.
+        _ = await socket.ReadAsync(new byte[Frames.HeaderBytes + Frames.FirstFrameLimit], cancellationToken);
+        return isNode ? throw new SecretRefusedException($"It has another secret, or none. This node's fingerprint is {Fingerprints}.") : null;
+    }
+
+    public void Dispose()
+    {
+        foreach (var key in _keys) key.Dispose();
+    }
+
+    private async Task<Connection?> TryConnectAsync(SocketStream socket, SecretKey key, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(AllowsPlain ? PlainFallbackTimeout : Timeout.InfiniteTimeSpan, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return await Connection.WithTlsAsync(socket, tls => tls.AuthenticateAsClientAsync(key.NewClientOptions(), either.Token));
+        }
+        catch (Exception e) when (e is AuthenticationException or OperationCanceledException || SocketStream.IsEnd(e))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    private async Task<Connection?> TryAcceptAsync(Caller caller, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Connection.WithTlsAsync(caller.Socket, tls => tls.AuthenticateAsServerAsync(Choose, state: null, cancellationToken));
+        }
+        catch (AuthenticationException)
+        {
+            // This is normal while the secret is changed. A node that has no fitting secret then calls without TLS, and that is logged.
+            return null;
+        }
+
+        ValueTask<SslServerAuthenticationOptions> Choose(SslStream tls, SslClientHelloInfo hello, object? state, CancellationToken token)
+        {
+            var key = Array.Find(_keys, key => key.ServerName == hello.ServerName) ?? throw new SecretRefusedException();
+            caller.HasNamedSecret = true;
+            return new(key.NewServerOptions());
+        }
+    }
+}

@@ -1,0 +1,57 @@
+namespace Akka.Sessions.Tests.Sockets;
+
+public sealed class SecretListTests
+{
+    private const string S = "00112233445566778899aabbccddeeff";
+    private const string T = "ffeeddccbbaa99887766554433221100";
+
+    [Theory]
+    [InlineData(null, "", true)]
+    [InlineData("none", "", true)]
+    [InlineData(" None ", "", true)]
+    [InlineData(S, S, false)]
+    [InlineData($"{S}\r\n", S, false)]
+    [InlineData($"\"{S}, NONE\"", S, true)]
+    [InlineData($"none,{S}", S, true)]
+    [InlineData($"'{T}', '{S}'", $"{T} {S}", false)]
+    [InlineData($"{S}, {S}", S, false)]
+    public void A_list_is_read_as_people_type_it(string? text, string secrets, bool allowsPlain)
+    {
+        var read = SecretList.Read(text);
+
+        Assert.Equal((secrets, allowsPlain), (string.Join(' ', read.Secrets), read.AllowsPlain));
+    }
+
+    [Theory]
+    [InlineData("", "openssl rand -hex 16")]
+    [InlineData("  ", "is empty")]
+    [InlineData($"{S},", "empty entry")]
+    [InlineData(", none", "empty entry")]
+    [InlineData("0011223344556677889", "19 characters")]
+    [InlineData("<openssl rand -hex 16>", "placeholder")]
+    [InlineData("$(openssl rand -hex 16)", "placeholder")]
+    [InlineData("${AKKA_SESSIONS_SECRET}", "placeholder")]
+    [InlineData($"{S} none", "lacks a comma")]
+    [InlineData($"{S};none", "lacks a comma")]
+    [InlineData($"{S}1, {S}2, {S}3, {S}4", "at most 3")]
+    public void A_mistake_is_named_without_repeating_the_secret(string text, string said)
+    {
+        var refused = Assert.Throws<SessionSettingsException>(() => SecretList.Read(text));
+
+        Assert.StartsWith("AkkaSessions:Secret ", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(said, refused.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("0011", refused.Message, StringComparison.Ordinal);
+    }
+
+    // Calculated with Python's hashlib and OpenSSL, as docs/protocol.md describes it.
+    [Fact]
+    public void The_key_of_a_secret_is_the_same_in_every_release()
+    {
+        using var key = new SecretKey(S);
+
+        Assert.Equal(
+            "bb2c22cdc866d7e550f212fe1df43dd2.4a8becfb4e78617403370bceb01819eb.12a1621ef194ed1dfc2dd33266ff8b98."
+                + "571d105fc3fba6fc9683831810f384fa.akka-sessions.invalid",
+            key.ServerName);
+    }
+}
