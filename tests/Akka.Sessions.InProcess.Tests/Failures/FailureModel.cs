@@ -128,6 +128,10 @@ internal static class FailureModel
         [
             "MergeLawTests.A_merge_holds_the_highest_stamp_of_both_unless_the_session_ended",
         ],
+        ["Two parallel requests of a browser that has no live session both write"] =
+        [
+            "LateAnswerTests.Two_parallel_first_writes_begin_two_sessions_and_the_browser_keeps_the_one_whose_response_comes_last",
+        ],
         ["An [unreplicated endpoint](requests.md#endpoints-and-paths) changes an attribute"] =
         [
             "DeferredTests.What_is_deferred_is_seen_here_alone_until_the_next_commit_here_sends_it",

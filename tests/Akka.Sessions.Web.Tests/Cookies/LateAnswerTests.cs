@@ -8,6 +8,23 @@ namespace Akka.Sessions.Web.Tests.Cookies;
 /// <summary>Answers that never come to the browser, and answers that come when it has another cookie already.</summary>
 public sealed class LateAnswerTests
 {
+    [Fact]
+    public async Task Two_parallel_first_writes_begin_two_sessions_and_the_browser_keeps_the_one_whose_response_comes_last()
+    {
+        await using var app = await WebApp.ServingAsync(http =>
+        {
+            foreach (var (name, value) in http.Request.Query) http.Session.SetString(name, value!);
+            return http.Response.WriteAsync(string.Join(' ', http.Session.Keys));
+        });
+        var browser = app.Visit();
+        var late = await app.Visit().GetAsync("/?late=1");
+        await browser.GetAsync("/?early=1");
+
+        browser.Keep(late);
+
+        Assert.Equal("late", (await browser.GetAsync()).Text);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
