@@ -19,8 +19,8 @@ internal sealed class ClusterMembers(UniqueAddress self, string role)
 
     public MembersChanged Now => new([.. _members.Values.Where(TakesPart).Select(InView).OfType<ViewMember>()], _members.ContainsKey(self))
     {
-        IsOldest = _members.Values.Where(member => TakesPart(member) && member.Status is MemberStatus.Up)
-            .Order(Member.AgeOrdering).FirstOrDefault()?.UniqueAddress.Equals(self) is true,
+        Oldest = _members.Values.Where(member => TakesPart(member) && member.Status is MemberStatus.Up)
+            .Order(Member.AgeOrdering).Select(member => (MemberId?)IdOf(member.UniqueAddress)).FirstOrDefault(),
     };
 
     /// <summary>This node is Up, but has not seen the whole state of the cluster: ask for it.</summary>

@@ -4,7 +4,7 @@ namespace Akka.Sessions.Members;
 /// Managers greet each other first, and exchange nothing else unless protocol version and context match. A member whose connection was lost
 /// is greeted again, and counts as unreachable until it answers.
 /// </summary>
-internal sealed class Handshakes(ManagerContext node, IManagerPort port, SettingsComparison comparison)
+internal sealed class Handshakes(ManagerContext node, IManagerPort port, SettingsComparison comparison, Membership membership)
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
 
@@ -92,8 +92,10 @@ internal sealed class Handshakes(ManagerContext node, IManagerPort port, Setting
 
         node.Log.HelloRefusedHere(hello.Member, reason);
         port.Send(hello.Member, new HelloRefused(node.ProtocolVersion, node.Self, reason) { ContextName = Settings.Context });
+        // Only a greeting tells that node whose cluster this is, and a refused member isn't greeted again.
+        if (IsForeign(hello) && !_refused.Contains(hello.Member)) Greet(hello.Member);
         Refuse(hello.Member, hello.ContextName);
-        if (IsForeign(hello)) node.Shared.ForeignNodeMet(hello.Member);
+        if (IsForeign(hello) && hello.Member == membership.Current.Oldest) node.Shared.ForeignClusterMet(hello.Member);
         return false;
     }
 

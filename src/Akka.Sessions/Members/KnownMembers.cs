@@ -21,7 +21,7 @@ internal sealed class KnownMembers : IHolders
         View = node.Shared.MemberState.View;
         _membership = new(node);
         _comparison = new(node);
-        _handshakes = new(node, port, _comparison);
+        _handshakes = new(node, port, _comparison, _membership);
         _links = new(node, port);
         _notes = new(node, port);
         _drains = new(node, port, _notes);
@@ -41,7 +41,7 @@ internal sealed class KnownMembers : IHolders
     public bool IsUp => View.TryFind(_node.Self, out var self) && self.Phase is MemberPhase.Up;
 
     /// <summary>No other member has been up for longer.</summary>
-    public bool IsOldest => _membership.Current.IsOldest;
+    public bool IsOldest => _membership.Current.Oldest == _node.Self;
 
     /// <summary>Settings that another member has differently. It is the same list until something changes.</summary>
     public IReadOnlyList<SettingDifference> Differences => _comparison.Differences;

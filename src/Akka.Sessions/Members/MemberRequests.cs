@@ -12,6 +12,6 @@ internal sealed record KeysDiffer(MemberId Member, string Name);
 /// <summary>To the manager: the members of the cluster that take part in this context, and whether this node is in the cluster.</summary>
 internal sealed record MembersChanged(IReadOnlyList<ViewMember> Members, bool IsMember)
 {
-    /// <summary>No other member has been Up for longer than this one.</summary>
-    public bool IsOldest { get; init; }
+    /// <summary>The member that has been Up for the longest time; null if none is Up.</summary>
+    public MemberId? Oldest { get; init; }
 }

@@ -25,7 +25,7 @@ internal sealed class Membership(ManagerContext node)
         if (Current.IsMember && !members.IsMember && !node.Shared.IsStopping) node.Log.RemovedFromCluster(node.Self);
         if (IsLeaving(members) && !IsLeaving(Current) && !node.Shared.IsStopping) node.Shared.LeaveOrdered();
         IsOut |= HasSelf(Current) && !HasSelf(members);
-        Current = IsOut ? members with { Members = [.. FormerOthers(members)], IsOldest = false } : members;
+        Current = IsOut ? members with { Members = [.. FormerOthers(members)], Oldest = null } : members;
         _hasJoined |= members.IsMember;
     }
 

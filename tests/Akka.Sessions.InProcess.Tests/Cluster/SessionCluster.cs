@@ -165,9 +165,12 @@ internal sealed class SessionCluster : IAsyncDisposable
         }
         catch (TimeoutException e)
         {
-            throw new TimeoutException(string.Join(Environment.NewLine, Running.Select(Describe).Prepend(e.Message)), e);
+            throw new TimeoutException($"{e.Message}{Environment.NewLine}{this}", e);
         }
     }
+
+    /// <summary>Returns the status and the last log lines of each node, for the message of a failed test.</summary>
+    public override string ToString() => string.Join(Environment.NewLine, Running.Select(Describe));
 
     public async ValueTask DisposeAsync()
     {

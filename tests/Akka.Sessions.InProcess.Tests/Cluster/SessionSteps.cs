@@ -49,7 +49,7 @@ internal static class SessionSteps
     {
         string? seen = null;
         await Eventually.HoldsAsync(
-            () => $"'{name}' = '{value}' on {node.Id}, which has '{seen}'",
+            () => $"'{name}' = '{value}' on {node.Id}, which has '{seen}'\n{string.Join('\n', node.Log.Lines.TakeLast(60))}",
             async () => (seen = await node.ReadAsync(id, name)) == value);
     }
 

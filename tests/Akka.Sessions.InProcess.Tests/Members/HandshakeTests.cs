@@ -39,7 +39,9 @@ public sealed class HandshakeTests
             return;
         }
 
-        await Eventually.HoldsAsync("it leaves", () => stranger.Sessions.EndCause is EndCause.Left && cluster[0].Manager.Status is { IsReady: true, Members.Count: 1 });
+        await Eventually.HoldsAsync(
+            () => $"it leaves ({stranger.Sessions.EndCause})\n{cluster}",
+            () => new(stranger.Sessions.EndCause is EndCause.Left && cluster[0].Manager.Status is { IsReady: true, Members.Count: 1 }));
         Assert.False(stranger.Sessions.Shared.Sessions.TryGet(id, out _));
         Assert.All(cluster.Running, node => Assert.True(node.Log.Says(other) && node.Log.Says("Shop (Production)")));
     }

@@ -87,7 +87,7 @@ public sealed class DrainTests
         _a.See(new ViewMember(C));
         Assert.Empty(_a.RemovedNotes);
 
-        _a.Tell(new MembersChanged([new(A)], IsMember: true) { IsOldest = true });
+        _a.Tell(new MembersChanged([new(A)], IsMember: true) { Oldest = A });
         Assert.Equal([C], _a.RemovedNotes);
     }
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Hosting;
@@ -123,7 +122,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
         {
             var list = ListOf(place ?? plan.Place, SystemRequirements.ClusterOf(system).SelfAddress);
             node = SessionNode.Start(system, plan.Settings, clock, loggers, plan.ProtocolVersion, restartState, plan.Keys, list.Addresses);
-            if (plan.Source is OwnedActorSystem) node.Shared.ForeignNodeMet = member => LeaveForeignCluster(node, member);
+            if (plan.Source is OwnedActorSystem) node.Shared.ForeignClusterMet = member => LeaveForeignCluster(node, member);
             lock (_gate)
             {
                 _life ??= new(plan.Recovery, LifecycleTimeouts.Of(plan.Settings, node.ClusterSettings.SeedNodeTimeout));
@@ -286,10 +285,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     // it started again, it would come there again.
     private void LeaveForeignCluster(SessionNode node, MemberId member)
     {
-        var (cluster, role) = (node.AkkaCluster, plan.Settings.Role);
-        var oldest = cluster.State.Members.Where(other => role.Length == 0 || other.HasRole(role)).Order(Member.AgeOrdering).First();
-        if (ClusterMembers.IdOf(oldest.UniqueAddress) != member) return;
         _log.LeavingStrangers(node.Self, member);
-        cluster.Leave(cluster.SelfAddress);
+        node.AkkaCluster.Leave(node.AkkaCluster.SelfAddress);
     }
 }

@@ -127,8 +127,8 @@ internal sealed class SharedNodeState(MemberId self)
     /// </summary>
     public Action<MemberId, ReadOnlyMemory<byte>> KeysShown { get; set; } = static (_, _) => { };
 
-    /// <summary>Called when this node has met a member of another application, on the manager's thread.</summary>
-    public Action<MemberId> ForeignNodeMet { get; set; } = static _ => { };
+    /// <summary>Called when the oldest member belongs to another application, on the manager's thread.</summary>
+    public Action<MemberId> ForeignClusterMet { get; set; } = static _ => { };
 
     /// <summary>Runs what takes too long for the manager's thread on another one.</summary>
     public Action<Action> RunAside { get; init; } = static work => work();

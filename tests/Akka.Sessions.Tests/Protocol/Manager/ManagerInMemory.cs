@@ -24,8 +24,13 @@ internal sealed class ManagerInMemory : IManagerPort, ISessionPort, IOffersPort
     /// <param name="seedNodes">As they are shown.</param>
     /// <param name="former">What this node held before.</param>
     public ManagerInMemory(string hocon, ILogger log, string seedNodes = "", params PreviousIncarnation[] former)
+        : this(SettingsTests.Read(hocon), log, seedNodes, former)
     {
-        var settings = SettingsTests.Read(hocon);
+    }
+
+    public ManagerInMemory(SessionSettings settings, ILogger? log = null, string seedNodes = "", params PreviousIncarnation[] former)
+    {
+        log ??= NullLogger.Instance;
         Shared = new SharedNodeState(A) { Former = former };
         _sessions = new SessionContext(A.Incarnation, this, Shared.Sessions, settings, _clock) { Counters = Shared.Counters };
         _offers = new Offers(A, settings.Replication.BatchSize, this);
