@@ -1,6 +1,5 @@
 using Akka.Cluster.Hosting;
 using Akka.Hosting;
-using Shop.Cluster.Nodes;
 using static Akka.Sessions.InProcess.Tests.Sockets.SecretNode;
 
 namespace Akka.Sessions.InProcess.Tests.Sockets;
