@@ -142,7 +142,7 @@ public sealed class HostileBytesTests
         Refused<ExpiryProposal>(new Format.ExpiryProposal { Round = round, Base = -1 }, "time");
         Refused<ExpiryProposal>(new Format.ExpiryProposal { Round = round, Sessions = { candidate } }, "access");
         Refused<ExpiryVote>(new Format.ExpiryVote { Round = round, Address = "a", Vetoes = { veto } }, "span");
-        Refused<ExpiryVote>(new Format.ExpiryVote { Round = round }, "member");
+        Refused<ExpiryVote>(new Format.ExpiryVote { Round = round }, "its node");
     }
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class HostileBytesTests
         Refused<DigestEntries>(With(new Format.DigestBucket { Bucket = 5, Ids = { tooMany } }), "digest entries");
         Refused<DigestContent>(new Format.DigestContent { Member = member, Wanted = { new ulong[10_001] } }, "hashes of ids: 10001");
         Refused<DigestAnswer>(new Format.DigestAnswer { Member = member, Taken = -1 }, "taken");
-        Refused<DigestAnswer>(new Format.DigestAnswer(), "member");
+        Refused<DigestAnswer>(new Format.DigestAnswer(), "its node");
 
         Format.DigestEntries With(params Format.DigestBucket[] buckets) =>
             new() { Member = member, FromBucket = 3, NextBucket = 900, Buckets = { buckets } };
