@@ -58,6 +58,8 @@ public static class OwnBuild
             environment.Remove(name);
         environment["Configuration"] = Configuration;
         environment["BuildProjectReferences"] = "false";
+        // The start of a second MSBuild process takes longer than the little that it would build.
+        environment["BuildInParallel"] = "false";
         environment["RunAnalyzers"] = "false";
         environment["NuGetAudit"] = "false";
         // No process of MSBuild is to outlive the test. The compiler's server has built the tests, and outlives them anyway.

@@ -15,6 +15,7 @@ using Microsoft.Extensions.Logging;
 namespace Akka.Sessions.InProcess.Tests.Members;
 
 /// <summary>Clusters of actor systems that Akka.Hosting makes.</summary>
+[TakesLong]
 public sealed class HostedClusterTests
 {
     private const string Haste = """
