@@ -19,8 +19,9 @@ public static class DistributedCacheServiceCollectionExtensions
     /// yet or no node that has the entry answers. The cache can't keep sessions: with <c>KeepAkkaSessionsInCache()</c> the host doesn't
     /// start. With <c>akka.sessions.copies</c> each node looks after the entries that it holds, so call this on every node. Entries expire
     /// by the clocks of the nodes, so a node whose clock is ahead removes entries early, for all nodes. An entry with a sliding expiration
-    /// can expire up to an eighth of that time early, if another node has used it. <c>HybridCache</c> also keeps values in the memory of
-    /// each node; when one node replaces or removes a value, the others no longer use their copies.
+    /// can expire up to an eighth of that time early, if another node has used it. A write waits for the other nodes for at most a fifth of
+    /// <c>akka.sessions.commit-timeout</c> (1 second). <c>HybridCache</c> also keeps values in the memory of each node; when one node
+    /// replaces or removes a value, the others no longer use their copies.
     /// </remarks>
     public static IServiceCollection AddAkkaDistributedCache(this IServiceCollection services)
     {

@@ -19,6 +19,9 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
     /// <summary>The node of the present life; <see langword="null"/> before the host has started.</summary>
     public SessionNode? Node => manager.Current;
 
+    /// <summary>This node has joined its cluster, in this life or an earlier one.</summary>
+    public bool HasJoined => manager.WhenJoined.IsCompleted || Node is { Shared.WhenJoined.IsCompleted: true };
+
     /// <summary>No member has entries that are not here.</summary>
     public bool HasAll => Node?.Shared.MemberState is { IsReady: true, View: var view } && view.ReachableOthers.Length == view.Others.Length;
 
@@ -30,6 +33,9 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
 
     /// <summary>What is on a partition here and now.</summary>
     public AttributeSet At(int partition) => StateOf(partition).Attributes;
+
+    /// <summary>When a partition was last written, in milliseconds since 1970.</summary>
+    public long LastWriteTo(int partition) => StateOf(partition).HighestStamp.Milliseconds;
 
     /// <summary>Returns what there is of an entry on a partition that is not here. While nobody can know that, the call waits.</summary>
     /// <exception cref="TimeoutException">Nobody could tell in time.</exception>
@@ -45,9 +51,8 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
         Node is { } node ? SessionFinder.WaitToJoinAsync(node, cancellationToken) : default;
 
     /// <summary>
-    /// Returns when all members that can be reached have the change, or at once at <see cref="CommitLevel.None"/>. What cannot be written is
-    /// logged: it is a cache, and no request is to fail for it. Before the host has started, the change is left for its start, and the caller
-    /// does not wait.
+    /// Returns when all reachable members have the change, but after a fifth of the commit timeout at the latest. A failure is only logged,
+    /// because no request should fail for a cache. Before the host has started, the change is kept for its start, and the caller doesn't wait.
     /// </summary>
     /// <param name="partition">Where.</param>
     /// <param name="changes">Attributes by name; <see langword="null"/> removes one.</param>

@@ -3,6 +3,10 @@ namespace Akka.Sessions.DistributedCache;
 /// <summary>How long a read waits while nobody can know what the cache has.</summary>
 internal sealed class CacheReadTimeout(TimeProvider clock)
 {
+    public const string NotJoined =
+        "This node has not joined its cluster yet, so it cannot know what the distributed cache has. The health check 'ready' says what is "
+        + "missing.";
+
     // The host is about to start, or never does.
     private static readonly TimeSpan ToStart = TimeSpan.FromSeconds(1);
 
@@ -23,9 +27,7 @@ internal sealed class CacheReadTimeout(TimeProvider clock)
         if (_first is not { } first || first.Node != node) _first = first = new(node, began);
         return node is null
             ? (ToStart - clock.GetElapsedTime(first.Began), "The distributed cache starts with the host: it cannot be read before.")
-            : (SessionFinder.ToJoin - clock.GetElapsedTime(first.Began),
-                "This node has not joined its cluster yet, so it cannot know what the distributed cache has. The health check 'ready' says "
-                + "what is missing.");
+            : (SessionFinder.ToJoin - clock.GetElapsedTime(first.Began), NotJoined);
     }
 
     private sealed record Wait(SessionNode? Node, long Began);

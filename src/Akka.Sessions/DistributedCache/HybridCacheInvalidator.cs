@@ -1,30 +1,29 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.DistributedCache;
 
 /// <summary>
-/// <c>HybridCache</c> also keeps values in the memory of its own node, and asks this cache only once whether a tag was removed. So it is told
-/// here what other nodes write and remove, of all that it has read or written on this one.
+/// <c>HybridCache</c> also keeps values in the memory of its own node, and asks this cache only once whether a tag was removed. So this class
+/// remembers the keys that were read or written on this node, and tells <c>HybridCache</c> when another node changes one of them.
 /// </summary>
-/// <param name="services">The application's; <see langword="null"/> for none.</param>
+/// <param name="services">The application's services; <see langword="null"/> for none.</param>
+/// <param name="instances">Removes the copies.</param>
 /// <param name="partitions">Where the entries are.</param>
 /// <param name="clock">The clock of this node.</param>
-/// <param name="log">Where to log.</param>
-internal sealed class HybridCacheInvalidator(IServiceProvider? services, CachePartitions partitions, TimeProvider clock, ILogger log)
+internal sealed class HybridCacheInvalidator(
+    IServiceProvider? services, HybridCacheInstances instances, CachePartitions partitions, TimeProvider clock)
 {
-    // For how long it keeps what is not in this cache, such as a value that is too big, unless the application says otherwise.
-    private const long UsualTime = 5 * 60 * 1000;
+    // How long the application may need to compute a value that it didn't find. Only then is there a copy.
+    private const long TimeToCompute = 5 * 60 * 1000;
 
     private const long TimeBetweenCleanings = 60 * 1000;
 
-    // By the names that the entries have on their partitions, until the copies are over for certain.
+    // By the names of the entries, because other nodes send only these.
     private readonly ConcurrentDictionary<string, Copy> _known = new(StringComparer.Ordinal);
     private readonly ConcurrentQueue<string> _again = new();
-    private readonly AsyncLocal<bool> _isTelling = new();
-    private HybridCache[]? _caches;
     private long _cleanedAt;
 
     /// <summary>The application has a <c>HybridCache</c>. Asking for one here would make it, and it needs this cache for that.</summary>
@@ -33,11 +32,8 @@ internal sealed class HybridCacheInvalidator(IServiceProvider? services, CachePa
 
     private long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Of how many entries there may be copies.</summary>
+    /// <summary>The number of keys that may have a copy.</summary>
     public int Count => _known.Count;
-
-    /// <summary>The caller is a <c>HybridCache</c> that was told of a change, and now passes it on: everybody knows it already.</summary>
-    public bool IsTelling => _isTelling.Value;
 
     /// <summary>To be called before an entry is read or written, so that no change is missed.</summary>
     /// <param name="place">Where the entry is.</param>
@@ -45,42 +41,40 @@ internal sealed class HybridCacheInvalidator(IServiceProvider? services, CachePa
     public void Note(CacheKey place, string key)
     {
         if (!AreThere) return;
-        var until = TagReads.IsTag(key) ? long.MaxValue : Now + UsualTime;
+        var until = TagReads.IsTag(key) ? long.MaxValue : Now + TimeToCompute;
         _known[place.Name] = new(place, key, until, _known.GetValueOrDefault(place.Name).Written);
     }
 
-    /// <summary>The entry was read or written, and copies of it live no longer than until its end.</summary>
+    /// <summary>To be called when an entry was read or written.</summary>
     public void Note(CacheKey place, CacheEntry entry)
     {
-        if (_known.TryGetValue(place.Name, out var copy))
-            _known[place.Name] = copy with { Until = Math.Max(copy.Until, entry.End), Written = entry.Written };
+        if (_known.TryGetValue(place.Name, out var copy)) _known[place.Name] = copy with { Written = entry.Written };
     }
 
     /// <summary>
-    /// Another node has written or removed this entry, or this one has removed it for want of room. When this returns, no copy of it is used
-    /// any more.
+    /// Another node has written or removed this entry, or this node has evicted it. When this returns, no copy of it is used any more.
     /// </summary>
     public void OnWritten(string name)
     {
         if (!_known.TryGetValue(name, out var copy)) return;
-        var (now, isTag) = (Now, TagReads.IsTag(copy.Key));
-        // The entry may never come back, so its key is not kept until that would have expired.
-        _known.TryUpdate(name, copy with { Written = now, Until = isTag ? copy.Until : now + UsualTime }, copy);
-        _ = TellAsync(copy.Key);
-        if (!isTag) _again.Enqueue(copy.Key);
+        _known.TryUpdate(name, copy with { Written = Now }, copy);
+        instances.Remove(copy.Key);
+        if (!TagReads.IsTag(copy.Key)) _again.Enqueue(copy.Key);
     }
 
     /// <summary>
     /// Other nodes may have written or removed any entry, and this one has not heard of it. There may be many copies, so the caller does not wait
     /// until they are removed.
     /// </summary>
-    public void OnMissed() => _ = Task.Run(async () =>
+    /// <param name="tagsRead">Completes when the present reads of tags have their answers. Before that, every removal would look new.</param>
+    public void OnMissed(Task tagsRead) => _ = Task.Run(async () =>
     {
         foreach (var (name, copy) in _known)
         {
             if (!TagReads.IsTag(copy.Key)) OnWritten(name);
         }
 
+        await tagsRead.ConfigureAwait(false);
         await FindRemovedTagsAsync().ConfigureAwait(false);
     });
 
@@ -90,13 +84,22 @@ internal sealed class HybridCacheInvalidator(IServiceProvider? services, CachePa
     public void Refresh()
     {
         var now = Now;
-        for (var left = _again.Count; left > 0 && _again.TryDequeue(out var key); left--) _ = TellAsync(key);
+        for (var left = _again.Count; left > 0 && _again.TryDequeue(out var key); left--) instances.Remove(key);
         if (now - _cleanedAt < TimeBetweenCleanings) return;
         _cleanedAt = now;
+        Func<string, bool>? hasCopy = null;
         foreach (var (name, copy) in _known)
         {
-            if (copy.Until <= now) _known.TryRemove(new(name, copy));
+            if (copy.Until <= now && !(hasCopy ??= FindCopies())(copy.Key)) _known.TryRemove(new(name, copy));
         }
+    }
+
+    // HybridCache keeps each copy in the application's IMemoryCache, under the same key. The application may have entries of its own there,
+    // and reading one would extend its sliding expiration.
+    private Func<string, bool> FindCopies()
+    {
+        var memory = services!.GetRequiredService<IMemoryCache>();
+        return memory is MemoryCache listed ? listed.Keys.ToHashSet().Contains : key => memory.TryGetValue(key, out _);
     }
 
     // HybridCache uses nothing that was stored before it is told of a tag. So it is told only of those that were removed.
@@ -123,28 +126,9 @@ internal sealed class HybridCacheInvalidator(IServiceProvider? services, CachePa
         }
     }
 
-    // It only changes its memory, and so is done when this returns.
-    private async Task TellAsync(string key)
-    {
-        _isTelling.Value = true;
-        try
-        {
-            _caches ??= [.. services!.GetServices<HybridCache>(), .. services!.GetKeyedServices<HybridCache>(KeyedService.AnyKey)];
-            foreach (var cache in _caches)
-            {
-                if (TagReads.IsTag(key)) await cache.RemoveByTagAsync(key[TagReads.Prefix.Length..]).ConfigureAwait(false);
-                else await cache.RemoveAsync(key).ConfigureAwait(false);
-            }
-        }
-        catch (Exception e)
-        {
-            log.CopyNotRemoved(e);
-        }
-    }
-
     /// <param name="Place">Where the entry is.</param>
     /// <param name="Key">Its key.</param>
-    /// <param name="Until">When copies of it are over.</param>
+    /// <param name="Until">Until then, the key is remembered even if there is no copy.</param>
     /// <param name="Written">When the entry that was copied had been written; 0 if there was none.</param>
     private readonly record struct Copy(CacheKey Place, string Key, long Until, long Written);
 }

@@ -17,7 +17,9 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
     private readonly CachePartitions _partitions;
     private readonly CacheAccessTimes _uses;
     private readonly CacheSweep _sweep;
+    private readonly HybridCacheInstances _hybrid;
     private readonly HybridCacheInvalidator _copies;
+    private readonly TaggedEntries _tagged;
     private readonly TagReads _tags = new();
     private readonly SessionManager _manager;
     private readonly TimeProvider _clock;
@@ -35,8 +37,10 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
         _clock = clock;
         _partitions = new(manager, clock, _log);
         _uses = new(_partitions);
-        _copies = new(services, _partitions, clock, _log);
+        _hybrid = new(services, _log);
+        _copies = new(services, _hybrid, _partitions, clock);
         _sweep = new(_partitions, _uses, _copies.OnWritten);
+        _tagged = new(_partitions, _copies.OnWritten);
         if (_copies.AreThere) manager.EntryWritten = OnWritten;
         _timer = clock.CreateTimer(_ => OnTimer(), state: null, Period, Period);
     }
@@ -101,7 +105,7 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
     {
         ArgumentNullException.ThrowIfNull(key);
         token.ThrowIfCancellationRequested();
-        if (_copies.IsTelling) return;
+        if (_hybrid.IsRemoving) return;
         var place = CacheKey.Of(key);
         // Also where there is none: one that another node has set may still be on its way, and does not come back then.
         await _partitions.WriteAsync(place.Partition, Change(place, null), CommitLevel.All, token).ConfigureAwait(false);
@@ -123,7 +127,7 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
 
     private void OnWritten(string? name)
     {
-        if (name is null) _copies.OnMissed();
+        if (name is null) _copies.OnMissed(_tags.Answered);
         else _copies.OnWritten(name);
     }
 
@@ -131,14 +135,20 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
     private ValueTask<ReadOnlyMemory<byte>?> UseAsync(string key, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(key);
+        if (_hybrid.TakeProbe()) return default;
         _isUsed = true;
         var place = CacheKey.Of(key);
         _copies.Note(place, key);
         var isTag = TagReads.IsTag(key);
         if (_partitions.IsHere(place.Partition) && (isTag || _tags.Answered.IsCompleted)) return new(Use(_partitions.At(place.Partition), place));
-        return new(isTag
-            ? _tags.Answer(UseLaterAsync(place, CancellationToken.None))
-            : UseAfterTagsAsync(place, token));
+        return new(isTag ? _tags.Answer(UseTagAsync(place)) : UseAfterTagsAsync(place, token));
+    }
+
+    // If this read failed, HybridCache would ignore all earlier entries with the tag for good. So it waits as long as the start takes.
+    private async Task<ReadOnlyMemory<byte>?> UseTagAsync(CacheKey place)
+    {
+        await _manager.WhenJoined.ConfigureAwait(false);
+        return await UseLaterAsync(place, CancellationToken.None).ConfigureAwait(false);
     }
 
     private async Task<ReadOnlyMemory<byte>?> UseLaterAsync(CacheKey place, CancellationToken token) =>
@@ -149,6 +159,7 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
     {
         var value = await UseLaterAsync(place, token).ConfigureAwait(false);
         if (_copies.AreThere) await _partitions.WaitToJoinAsync(token).ConfigureAwait(false);
+        if (!_tags.Answered.IsCompleted && !_partitions.HasJoined) throw new TimeoutException(CacheReadTimeout.NotJoined);
         await _tags.Answered.WaitAsync(token).ConfigureAwait(false);
         return value;
     }
@@ -177,7 +188,7 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(options);
         token.ThrowIfCancellationRequested();
-        if (_copies.IsTelling) return;
+        if (_hybrid.IsRemoving) return;
         if (value.Length > CacheEntry.MostBytes)
         {
             _log.EntryTooBig(value.Length, CacheEntry.MostBytes);
@@ -191,9 +202,11 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
         var entry = CacheEntry.Write(value, options, _clock.GetUtcNow());
         _copies.Note(place, key);
         if (CacheEntry.TryRead(entry, out var written)) _copies.Note(place, written);
+        var tagged = TagReads.IsTag(key) ? _tagged.RemoveRecentAsync(TagReads.TagOf(key), Now, token) : Task.CompletedTask;
         // No room, for example. What was there before is out of date then, too, and removing it needs none.
         if (!await _partitions.WriteAsync(place.Partition, Change(place, entry), CommitLevel.All, token).ConfigureAwait(false))
             await RemoveAsync(key, token).ConfigureAwait(false);
+        await tagged.ConfigureAwait(false);
         if (_partitions.IsHere(place.Partition) && _sweep.IsFullWith(value.Length)) _timer.Change(TimeSpan.Zero, Period);
     }
 

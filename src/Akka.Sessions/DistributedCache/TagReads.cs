@@ -6,13 +6,8 @@ namespace Akka.Sessions.DistributedCache;
 /// </summary>
 internal sealed class TagReads
 {
-    /// <summary>
-    /// The key of a tag begins with this. It is the same in all releases of <c>HybridCache</c>, because these can share a cache.
-    /// </summary>
-    public const string Prefix = "__MSFT_HCT__";
-
-    /// <summary>The key of the tag that all entries have.</summary>
-    public const string All = Prefix + "*";
+    // The key of a tag begins with this. It is the same in all releases of HybridCache, because these can share a cache.
+    private const string Prefix = "__MSFT_HCT__";
 
     private readonly Lock _lock = new();
 
@@ -20,6 +15,8 @@ internal sealed class TagReads
     public Task Answered { get; private set; } = Task.CompletedTask;
 
     public static bool IsTag(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
+
+    public static string TagOf(string key) => key[Prefix.Length..];
 
     /// <summary>Answers without making the caller wait: other threads may wait for it under a lock.</summary>
     /// <param name="read">

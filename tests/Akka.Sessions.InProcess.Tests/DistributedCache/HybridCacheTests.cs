@@ -137,27 +137,26 @@ public sealed class HybridCacheTests
     }
 
     [Fact]
-    public void The_key_of_an_entry_that_has_gone_is_not_kept_for_as_long_as_that_could_have_lived()
+    public async Task A_key_is_remembered_for_as_long_as_it_has_a_copy()
     {
         var all = new ServiceCollection();
         all.AddHybridCache();
-        using var services = all.BuildServiceProvider();
+        await using var services = all.BuildServiceProvider();
+        var cache = services.GetRequiredService<HybridCache>();
         var clock = new ShiftedTime();
-        var copies = new HybridCacheInvalidator(services, new(new SessionManager(), clock, NullLogger.Instance), clock, NullLogger.Instance);
-        var month = new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromDays(30) };
-        var place = CacheKey.Of("tea");
-        copies.Note(place, "tea");
-        Assert.True(CacheEntry.TryRead(CacheEntry.Write(new([1]), month, clock.GetUtcNow()), out var entry));
-        copies.Note(place, entry);
-        LookLater();
+        var copies = new HybridCacheInvalidator(
+            services, new(services, NullLogger.Instance), new(new SessionManager(), clock, NullLogger.Instance), clock);
+        copies.Note(CacheKey.Of("tea"), "tea");
+        await cache.SetAsync("tea", "9", new() { Expiration = TimeSpan.FromDays(30) });
+        RefreshLater();
         Assert.Equal(1, copies.Count);
 
-        copies.OnWritten(place.Name);
-        LookLater();
+        await cache.RemoveAsync("tea");
+        RefreshLater();
 
         Assert.Equal(0, copies.Count);
 
-        void LookLater()
+        void RefreshLater()
         {
             clock.Pass(TimeSpan.FromMinutes(10));
             copies.Refresh();
