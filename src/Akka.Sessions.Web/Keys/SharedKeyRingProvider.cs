@@ -14,8 +14,12 @@ namespace Akka.Sessions.Web.Keys;
 /// </summary>
 /// <param name="ring">The keys that the nodes share.</param>
 /// <param name="manager">Reads them.</param>
+/// <param name="readAgain">Reads them with a key manager that has not tried to decrypt any yet.</param>
 /// <param name="create">Makes Data Protection's own provider, which has not read any key yet.</param>
-internal sealed class SharedKeyRingProvider(SharedKeyRing ring, IKeyManager manager, Func<IKeyRingProvider> create) : IKeyRingProvider
+/// <param name="clock">The time.</param>
+internal sealed class SharedKeyRingProvider(
+    SharedKeyRing ring, IKeyManager manager, Func<IEnumerable<IKey>> readAgain, Func<IKeyRingProvider> create, TimeProvider clock)
+    : IKeyRingProvider
 {
     private volatile Reading? _last;
     private Task? _reading;
@@ -26,13 +30,17 @@ internal sealed class SharedKeyRingProvider(SharedKeyRing ring, IKeyManager mana
         if (services.LastOrDefault(service => service.ServiceType == typeof(IKeyRingProvider))?.ImplementationType is not { } type) return;
         services.Replace(ServiceDescriptor.Singleton(provider =>
         {
+            var manager = provider.GetRequiredService<IKeyManager>();
             // Another repository may have been set after ours.
             return provider.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository is SharedKeyRepository
                 ? new SharedKeyRingProvider(
-                    provider.GetRequiredService<SharedKeyRing>(), provider.GetRequiredService<IKeyManager>(), Create)
+                    provider.GetRequiredService<SharedKeyRing>(), manager, ReadAgain, Create, provider.GetRequiredService<TimeProvider>())
                 : Create();
 
             IKeyRingProvider Create() => (IKeyRingProvider)ActivatorUtilities.CreateInstance(provider, type);
+
+            IEnumerable<IKey> ReadAgain() =>
+                (manager is XmlKeyManager ? ActivatorUtilities.CreateInstance<XmlKeyManager>(provider) : manager).GetAllKeys();
         }));
     }
 
@@ -72,15 +80,15 @@ internal sealed class SharedKeyRingProvider(SharedKeyRing ring, IKeyManager mana
         // This makes a key if there is none.
         var used = own.GetCurrentKeyRing().DefaultKeyId;
         var texts = ring.Known;
-        var keys = manager.GetAllKeys().ToDictionary(key => key.KeyId);
+        var keys = manager.GetAllKeys().ToDictionary(key => key.KeyId, key => new RetryingKey(key, readAgain, clock));
         return new(texts, own, keys, keys.TryGetValue(used, out var key) && key.IsRevoked);
     }
 
-    private sealed record Reading(IReadOnlySet<string> Texts, IKeyRingProvider Own, Dictionary<Guid, IKey> Keys, bool IsDefaultRevoked);
+    private sealed record Reading(IReadOnlySet<string> Texts, IKeyRingProvider Own, Dictionary<Guid, RetryingKey> Keys, bool IsDefaultRevoked);
 
     /// <param name="own">Data Protection's own, which may be a day old.</param>
     /// <param name="keys">All keys that the nodes share now.</param>
-    private sealed class KeyRing(IKeyRing own, Dictionary<Guid, IKey> keys) : IKeyRing
+    private sealed class KeyRing(IKeyRing own, Dictionary<Guid, RetryingKey> keys) : IKeyRing
     {
         public IAuthenticatedEncryptor? DefaultAuthenticatedEncryptor => own.DefaultAuthenticatedEncryptor;
 
