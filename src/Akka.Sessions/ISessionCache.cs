@@ -6,8 +6,8 @@ namespace Akka.Sessions;
 /// </summary>
 /// <remarks>
 /// If a call throws, the node logs that once, degrades the health check <c>ready</c>, and tries again. A slow call delays nobody, even
-/// if it ignores its cancellation token. Some entries are not sessions: they show a node whether the cache has lost data. A web
-/// application gets an implementation with <c>KeepAkkaSessionsInCache()</c>.
+/// if it ignores its cancellation token. Some entries are not sessions: they show a node whether the cache has lost data, or
+/// another cluster writes to it. A web application gets an implementation with <c>KeepAkkaSessionsInCache()</c>.
 /// </remarks>
 public interface ISessionCache
 {

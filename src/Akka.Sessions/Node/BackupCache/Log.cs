@@ -31,4 +31,10 @@ internal static partial class Log
         "More than {Most} ended sessions wait to be removed from the cache (akka.sessions.max-tombstones). The oldest {Count} are "
         + "not removed. If all nodes stop before they expire in the cache, they come back")]
     public static partial void CachedEndsGivenUp(this ILogger log, int count, int most);
+
+    [LoggerMessage(2107, LogLevel.Warning,
+        "The node {Node} of another cluster writes to the same backup cache. The clusters don't see each other's changes, so a visitor can "
+        + "get an old session, or one that has ended. Give all nodes one list, so that they are one cluster, or give each cluster its own "
+        + "akka.sessions.context")]
+    public static partial void OtherClusterWritesToCache(this ILogger log, string node);
 }

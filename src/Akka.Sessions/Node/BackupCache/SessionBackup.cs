@@ -16,6 +16,7 @@ internal sealed class SessionBackup
     private readonly IActorRef _manager;
     private readonly BackupCacheClient _calls;
     private readonly BackupWriter _writer;
+    private readonly OtherClusterDetector _otherClusters;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _writing;
     private readonly Lazy<Task> _end;
@@ -27,6 +28,7 @@ internal sealed class SessionBackup
         (_node, _manager) = (node, manager);
         _calls = new(cache, node.Clock);
         _writer = new(node, _calls, Period);
+        _otherClusters = new(node.Settings.Context, _calls, node.Log);
         _end = new(EndAsync);
         _writing = WriteBehindAsync();
     }
@@ -130,13 +132,23 @@ internal sealed class SessionBackup
         using var timer = new PeriodicTimer(Period, _node.Clock);
         try
         {
-            do await _writer.WriteAsync(isLast: false, _stopping.Token);
+            do
+            {
+                if (await _writer.WriteAsync(isLast: false, _stopping.Token)) await CheckForOtherClustersAsync();
+            }
             while (await timer.WaitForNextTickAsync(_stopping.Token));
         }
         catch (OperationCanceledException)
         {
             // StopAsync writes what is left.
         }
+    }
+
+    // The next round of writes reports a cache that fails.
+    private async Task CheckForOtherClustersAsync()
+    {
+        if (_node.Shared.MemberState is not { IsReady: true, View: { IsOut: false } view }) return;
+        await _otherClusters.CheckAsync(view, _node.Clock.GetUptime(), _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }
 

@@ -1,0 +1,37 @@
+using System.Text;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Sessions.BackupCache;
+
+/// <summary>
+/// Warns if another cluster writes to the same backup cache. One entry names a member. A member that finds a node outside its cluster there
+/// writes its own name instead. If the other name comes back, that node is still running, and is not just from before a restart.
+/// </summary>
+internal sealed class OtherClusterDetector(string context, BackupCacheClient cache, ILogger log)
+{
+    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(1);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
+
+    // With a dot, as in every key that is not a session's.
+    private readonly string _key = $"akka.sessions:{context}:cluster.member";
+    private string? _replaced;
+    private TimeSpan? _warnedAt;
+
+    /// <param name="view">The members. All of them must know this one, or they would take it for another cluster.</param>
+    /// <param name="now">The current uptime.</param>
+    /// <param name="cancellationToken">Cancels the check.</param>
+    public async Task CheckAsync(View view, TimeSpan now, CancellationToken cancellationToken)
+    {
+        var content = await cache.GetAsync(_key, BackupEntryWriter.CallTimeout, cancellationToken);
+        var named = content is null ? null : Encoding.UTF8.GetString(content);
+        if (view.Members.Any(member => member.Id.ToString() == named)) return;
+        if (named is not null && named == _replaced && !(now - _warnedAt < WarningInterval))
+        {
+            _warnedAt = now;
+            log.OtherClusterWritesToCache(named);
+        }
+
+        await cache.SetAsync(_key, Encoding.UTF8.GetBytes(view.Self.ToString()), Lifetime, BackupEntryWriter.CallTimeout, cancellationToken);
+        _replaced = named;
+    }
+}
