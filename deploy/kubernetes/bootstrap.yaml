@@ -49,6 +49,17 @@ spec:
       serviceAccountName: shop
       # Longer than the host's ShutdownTimeout (30 s).
       terminationGracePeriodSeconds: 45
+      # If all pods ran on one machine, its failure would lose all sessions. With fewer machines than pods, they share them evenly.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          # Machines that take no such pods don't count, and neither do the pods that an update replaces (Kubernetes 1.27 or later).
+          nodeTaintsPolicy: Honor
+          matchLabelKeys: ["pod-template-hash"]
+          labelSelector:
+            matchLabels:
+              app: shop
       containers:
         - name: shop
           image: shop

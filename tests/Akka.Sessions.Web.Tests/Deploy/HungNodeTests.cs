@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Sessions.Web.Tests.Deploy;
 
-/// <summary>A node that takes connections and says nothing, as one whose process stands still, behind the configuration of <c>deploy/haproxy</c>.</summary>
+/// <summary>A node that takes requests and doesn't answer, behind the configurations of <c>deploy/</c>.</summary>
 public sealed class HungNodeTests
 {
     private const int Silence = 5;
@@ -55,6 +55,28 @@ public sealed class HungNodeTests
         Assert.Equal("200 node1", await slow);
     }
 
+    [DebianFact("nginx", "nginx-light")]
+    public async Task The_file_for_nginx_says_which_requests_are_repeated_when_a_node_dies_at_work()
+    {
+        await using var dying = await Node.StartAsync("node1");
+        await using var second = await Node.StartAsync("node2");
+        await using var third = await Node.StartAsync("node3");
+        dying.DropsRequests = true;
+        var repeated = new List<HttpMethod>();
+
+        foreach (var method in (HttpMethod[])[HttpMethod.Get, HttpMethod.Post, HttpMethod.Put, HttpMethod.Patch, HttpMethod.Delete])
+        {
+            // Each time another nginx, because one that has seen the node fail avoids it.
+            await using var balancer = await Balancer.NginxAsync([dying.Address, second.Address, third.Address]);
+            using var client = new HttpClient { BaseAddress = balancer.Address };
+            if ((await AskAsync(client, method, "/", "node1")).StartsWith("200 ", StringComparison.Ordinal)) repeated.Add(method);
+        }
+
+        Assert.Equal([HttpMethod.Get, HttpMethod.Put, HttpMethod.Delete], repeated);
+        var file = Pages.Read("deploy", "nginx", "akka-sessions.conf");
+        Assert.Contains("repeats GET, PUT and DELETE, but not POST and PATCH", file, StringComparison.Ordinal);
+    }
+
     private static async Task<string> AskAsync(HttpClient client, HttpMethod method, string path, string route)
     {
         using var request = new HttpRequestMessage(method, path) { Headers = { { "Cookie", $".Akka.Session=0123456789012345678901.{route}" } } };
@@ -74,6 +96,8 @@ public sealed class HungNodeTests
         public Task IsAtWork => _atWork.Task;
 
         public bool IsReady { get; set; } = true;
+
+        public bool DropsRequests { get; set; }
 
         public static async Task<Node> StartAsync(string name)
         {
@@ -98,6 +122,7 @@ public sealed class HungNodeTests
 
         private void Serve(string name) => application.Run(async http =>
         {
+            if (DropsRequests) http.Abort();
             if (_hangs) await Task.Delay(Timeout.Infinite, http.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (http.Request.Path == "/slow")
             {

@@ -71,6 +71,18 @@ public sealed class KubernetesTests
     }
 
     [Fact]
+    public void The_pods_of_each_release_spread_over_the_machines()
+    {
+        foreach (var pod in Pods)
+        {
+            var spread = Assert.Single(pod.TopologySpreadConstraints ?? [], rule => rule.TopologyKey == "kubernetes.io/hostname");
+            Assert.Equal((1, "DoNotSchedule", "Honor"), (spread.MaxSkew, spread.WhenUnsatisfiable, spread.NodeTaintsPolicy));
+            Assert.Equal(One<V1Deployment>().Spec.Template.Metadata.Labels, spread.LabelSelector.MatchLabels);
+            Assert.Equal(["pod-template-hash"], spread.MatchLabelKeys);
+        }
+    }
+
+    [Fact]
     public void An_image_that_was_loaded_by_hand_is_used()
     {
         foreach (var container in Pods.Select(pod => pod.Containers[0])) Assert.Equal("IfNotPresent", container.ImagePullPolicy);
