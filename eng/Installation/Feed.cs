@@ -14,7 +14,11 @@ internal sealed class Feed : IDisposable
 
     private static readonly (string Id, string[] Content)[] Promised =
     [
-        ("Akka.Sessions", ["needs Akka.Cluster.Tools", "needs Akka.DistributedData", "needs Google.Protobuf"]),
+        ("Akka.Sessions",
+        [
+            "needs Akka", "needs Akka.Cluster", "needs Akka.Cluster.Tools", "needs Akka.DistributedData", "needs Akka.Remote",
+            "needs Google.Protobuf",
+        ]),
         ("Akka.Sessions.Aspire", ["needs Aspire.Hosting"]),
         ("Akka.Sessions.Hosting", ["needs Akka.Sessions", "needs Akka.Hosting"]),
         ("Akka.Sessions.Hyperion", ["needs Akka.Sessions.Web", "needs Hyperion"]),

@@ -34,6 +34,37 @@ public sealed partial class ArchitectureTests
         Assert.All(files, file => Assert.True(Array.Exists(there, path => path.EndsWith($"/{file}", StringComparison.Ordinal)), file));
     }
 
+    [Fact]
+    public void Every_use_of_the_internals_of_another_library_names_its_test()
+    {
+        var section = Page.Split("\n## ").Single(section => section.StartsWith("Internals of other libraries", StringComparison.Ordinal));
+        var rows = section.Split('\n').Where(line => line.StartsWith("| `", StringComparison.Ordinal)).ToArray();
+
+        Assert.NotEmpty(rows);
+        Assert.All(rows, row =>
+        {
+            var test = Name().Match(row.Split('|')[^2]).Value.Split('.');
+            var files = Directory.GetFiles(Pages.PathOf("tests"), $"{test[0]}.cs", SearchOption.AllDirectories);
+            Assert.Contains(files, file => File.ReadAllText(file).Contains($" {test[1]}(", StringComparison.Ordinal));
+        });
+    }
+
+    [Fact]
+    public void The_package_asks_for_a_release_of_Akka_NET_before_1_6_for_each_of_its_parts_that_it_calls()
+    {
+        var versions = Pages.Read("Directory.Packages.props");
+        var project = Pages.Read("src", "Akka.Sessions", "Akka.Sessions.csproj");
+        var parts = typeof(SessionId).Assembly.GetReferencedAssemblies().Select(part => part.Name!)
+            .Where(name => name.StartsWith("Akka", StringComparison.Ordinal));
+
+        Assert.Contains(", 1.6)</AkkaVersion>", versions, StringComparison.Ordinal);
+        Assert.All(parts, part =>
+        {
+            Assert.Contains($"<PackageReference Include=\"{part}\" />", project, StringComparison.Ordinal);
+            Assert.Contains($"Include=\"{part}\" Version=\"$(AkkaVersion)\"", versions, StringComparison.Ordinal);
+        });
+    }
+
     [GeneratedRegex(@"^\| (?<folders>`[A-Z][^|]*) \| [^|]* \| (?<files>`[^|]*) \|", RegexOptions.Multiline)]
     private static partial Regex Row();
 

@@ -52,6 +52,7 @@ public sealed class ChangedTypesTests
     [Theory]
     [InlineData("public class Cart { public long Price { get; set; } }", 500L)]
     [InlineData("public class Cart { public int? Price { get; set; } }", 500)]
+    [InlineData("public class Cart { public long Price; }", 500L)]
     [InlineData("public class Cart { private int price; public int Extra; public int Price => price; public Cart() { } }", null)]
     [InlineData("public record Cart(int Price, int Discount = 7, string Note = \"none\");", 500)]
     public void A_number_may_grow_or_become_optional_and_a_record_gain_optional_members(string next, object? price)

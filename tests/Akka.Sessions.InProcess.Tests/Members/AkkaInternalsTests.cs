@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Akka.Remote;
+using Akka.Sessions.InProcess.Tests.Cluster;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Akka.Sessions.InProcess.Tests.Members;
+
+/// <summary>Behaviour of Akka.NET that the nodes rely on, although Akka.NET doesn't promise it.</summary>
+public sealed class AkkaInternalsTests : IAsyncLifetime
+{
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
+
+    private readonly List<ActorSystem> _systems = [];
+
+    [Fact]
+    public async Task A_node_stops_joining_when_it_is_told_to_join_another_actor_system()
+    {
+        var (seed, stopped, patient) = (Start(), Start(), Start("akka.cluster.retry-unsuccessful-join-after = 1 s"));
+        var warnings = Record<Warning>(stopped);
+        stopped.Join(seed.SelfAddress);
+
+        stopped.Join(stopped.SelfAddress.WithSystem(HostLogger.NoCluster));
+        await Eventually.HoldsAsync(
+            "refused", () => warnings.Any(line => $"{line.Message}".Contains(HostLogger.NoCluster, StringComparison.Ordinal)));
+        await CallAsync(stopped, seed);
+
+        // The other node asks again much later than the first one would.
+        var unhandled = Record<UnhandledMessage>(seed);
+        patient.Join(seed.SelfAddress);
+        await Eventually.HoldsAsync("asked", () => unhandled.Any(lost => lost.Sender.Path.Address == patient.SelfAddress));
+        seed.Join(seed.SelfAddress);
+        await Eventually.HoldsAsync("joined", () => patient.SelfMember.Status is MemberStatus.Up);
+        Assert.DoesNotContain(patient.State.Members, member => member.Address == stopped.SelfAddress);
+    }
+
+    [Fact]
+    public async Task A_node_that_another_one_refuses_gets_an_error_that_says_quarantined()
+    {
+        var (refused, other) = (Start(), Start());
+        var errors = Record<AssociationErrorEvent>(refused);
+        await CallAsync(refused, other);
+
+        ((IRemoteActorRefProvider)((ExtendedActorSystem)other.System).Provider).Quarantine(refused.SelfAddress, refused.SelfUniqueAddress.Uid);
+
+        await Eventually.HoldsAsync(() => $"the error, but {string.Join('\n', errors)}", () =>
+        {
+            refused.System.ActorSelection($"{other.SelfAddress}/user/anybody").Tell("hello", ActorRefs.NoSender);
+            return new(errors.Any(error => SaysQuarantined(error.Cause)));
+        });
+
+        static bool SaysQuarantined(Exception? cause) => cause is not null
+            && (cause.Message.Contains("quarantined", StringComparison.OrdinalIgnoreCase) || SaysQuarantined(cause.InnerException));
+    }
+
+    [Fact]
+    public async Task A_node_answers_the_handshake_of_a_probe_with_its_own_address()
+    {
+        var node = Start().SelfAddress;
+        var probe = new PortProbe(
+            node.WithSystem("other"), ClusterSecret.None, AddressFamily.InterNetwork, new FakeTimeProvider(),
+            (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Loopback]));
+
+        var result = await probe.ProbeAsync(node.WithHost("alias").WithSystem("other")).WaitAsync(Deadline);
+
+        Assert.Equal(node, result.Name);
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => Task.WhenAll(_systems.Select(system => system.Terminate()));
+
+    // When the answer has come, the other node has all earlier messages, too.
+    private static Task<IActorRef> CallAsync(Akka.Cluster.Cluster from, Akka.Cluster.Cluster to) =>
+        from.System.ActorSelection($"{to.SelfAddress}/system/cluster/core/daemon").ResolveOne(Deadline);
+
+    private static ConcurrentQueue<T> Record<T>(Akka.Cluster.Cluster node)
+    {
+        var events = new ConcurrentQueue<T>();
+        node.System.EventStream.Subscribe(node.System.ActorOf(Props.Create(() => new Recorder<T>(events))), typeof(T));
+        return events;
+    }
+
+    private Akka.Cluster.Cluster Start(string hocon = "")
+    {
+        _systems.Add(ActorSystem.Create("test", $$"""
+            akka {
+              loggers = []
+              stdout-loglevel = OFF
+              actor.provider = cluster
+              remote { use-passive-connections = off, retry-gate-closed-for = 100 ms, dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+              cluster {
+                retry-unsuccessful-join-after = 100 ms
+                periodic-tasks-initial-delay = 100 ms
+                gossip-interval = 100 ms
+                leader-actions-interval = 100 ms
+              }
+              coordinated-shutdown { run-by-actor-system-terminate = off, run-by-clr-shutdown-hook = off }
+            }
+            {{hocon}}
+            """));
+        return Akka.Cluster.Cluster.Get(_systems[^1]);
+    }
+
+    private sealed class Recorder<T> : ReceiveActor
+    {
+        public Recorder(ConcurrentQueue<T> events) => Receive<T>(events.Enqueue);
+    }
+}
