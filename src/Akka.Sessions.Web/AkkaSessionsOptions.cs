@@ -127,6 +127,15 @@ public sealed class AkkaSessionsOptions : SessionsOptions
     /// most 100 patterns of 1,000 characters. Default: none. It corresponds to the <c>filter</c> of Tomcat's ReplicationValve.
     /// </summary>
     public IReadOnlyList<string> UnreplicatedPaths { get; set; } = [];
+
+    internal override void ResetEmpty()
+    {
+        base.ResetEmpty();
+        Route = NullIfEmpty(Route);
+        if (Cookie is not { } cookie) return;
+        cookie.Domain = NullIfEmpty(cookie.Domain);
+        if (cookie.Path is { } path) cookie.Path = NullIfEmpty(path) ?? "/";
+    }
 }
 
 /// <summary>What the browser gets if a commit misses its level.</summary>

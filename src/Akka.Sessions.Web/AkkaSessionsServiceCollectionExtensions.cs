@@ -1,3 +1,4 @@
+using Akka.Sessions.Hosting;
 using Akka.Sessions.Web.BackupCache;
 using Akka.Sessions.Web.Setup;
 using Akka.Sessions.Web.SigningIn;
@@ -45,11 +46,11 @@ public static class AkkaSessionsServiceCollectionExtensions
         ArgumentException.ThrowIfNullOrEmpty(sectionPath);
         services.AddAkkaSessions();
         services.AddOptions<AkkaSessionsOptions>()
-            .BindConfiguration(sectionPath, binder => binder.ErrorOnUnknownConfiguration = true)
-            .Configure<IConfiguration, ILoggerFactory>((_, configuration, loggers) =>
+            .Configure<IConfiguration, ILoggerFactory>((options, configuration, loggers) =>
             {
-                if (configuration.GetSection(sectionPath).Exists()) return;
-                loggers.CreateLogger("Akka.Sessions.Web.Setup").SectionMissing(sectionPath);
+                var section = configuration.GetSection(sectionPath);
+                if (section.Exists()) SessionsSection.BindSection(options, section);
+                else loggers.CreateLogger("Akka.Sessions.Web.Setup").SectionMissing(sectionPath);
             });
         return services;
     }
@@ -63,8 +64,7 @@ public static class AkkaSessionsServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(section);
         services.AddAkkaSessions();
-        services.AddOptions<AkkaSessionsOptions>().Bind(section, binder => binder.ErrorOnUnknownConfiguration = true);
-        return services;
+        return services.Configure<AkkaSessionsOptions>(options => SessionsSection.BindSection(options, section));
     }
 
     /// <summary>

@@ -3,7 +3,7 @@ namespace Akka.Sessions;
 /// <summary>
 /// Options of the sessions. Most have a key in the HOCON section <c>akka.sessions</c>, too (see <c>reference.conf</c>). The first
 /// source that has a setting wins: its own option, then <see cref="Hocon"/>, <see cref="HoconSection"/>, <see cref="HoconFile"/>, and
-/// the defaults.
+/// the defaults. An empty setting is one that isn't set.
 /// </summary>
 // Not sealed: the web side adds its own options to these, so that an application sets all in one place.
 public class SessionsOptions
@@ -97,4 +97,17 @@ public class SessionsOptions
     /// How long a stopping node still serves requests, but isn't ready, so that load balancers notice. Key <c>drain-delay</c>, 3 seconds.
     /// </summary>
     public TimeSpan? DrainDelay { get; set; }
+
+    /// <summary>Gives empty texts their defaults. Code often passes on what it has read from a variable.</summary>
+    internal virtual void ResetEmpty()
+    {
+        SystemName = NullIfEmpty(SystemName) ?? UsualSystemName;
+        Nodes = NullIfEmpty(Nodes);
+        HoconFile = NullIfEmpty(HoconFile);
+        HoconSection = NullIfEmpty(HoconSection);
+        Hocon = NullIfEmpty(Hocon);
+        ContextName = NullIfEmpty(ContextName);
+    }
+
+    private protected static string? NullIfEmpty(string? text) => string.IsNullOrWhiteSpace(text) ? null : text;
 }

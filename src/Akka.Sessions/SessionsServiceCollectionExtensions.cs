@@ -31,6 +31,7 @@ public static class SessionsServiceCollectionExtensions
         // First, so that code wins.
         services.AddOptions<SessionsOptions>().Configure<IServiceProvider>(
             static (options, provider) => SessionsSection.Bind(options, provider.GetService<IConfiguration>()));
+        services.PostConfigure<SessionsOptions>(static options => options.ResetEmpty());
         if (configure is not null) services.Configure(configure);
         services.AddMetrics();
         services.TryAddSingleton(TimeProvider.System);

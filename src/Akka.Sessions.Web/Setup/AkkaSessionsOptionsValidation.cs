@@ -24,8 +24,6 @@ internal sealed class AkkaSessionsOptionsValidation(IServiceProviderIsService se
     {
         if (!IsSystemName(options.SystemName))
             yield return $"SystemName is \"{options.SystemName}\"; it must be letters, digits and \"-\", and begin with a letter or digit.";
-        if (options.HoconSection is { } section && string.IsNullOrWhiteSpace(section))
-            yield return "HoconSection is empty; it must be the path of a configuration section, or not set.";
         if (options.IdleTimeout is { } idle && idle < TimeSpan.FromSeconds(1) && idle != Timeout.InfiniteTimeSpan)
             yield return $"IdleTimeout is {idle}; it must be at least 00:00:01, infinite, or not set for akka.sessions.idle-timeout.";
         if (options.CommitTimeout is { } commit && commit < TimeSpan.FromMilliseconds(10))

@@ -62,6 +62,7 @@ internal static class WebSideServices
             {
                 foreach (var configuration in configurations) configuration.Configure(options);
             })
+            .PostConfigure(static options => options.ResetEmpty())
             .ValidateOnStart();
         services.AddSingleton<IValidateOptions<AkkaSessionsOptions>, AkkaSessionsOptionsValidation>();
         services.Replace(ServiceDescriptor.Singleton<IOptions<SessionsOptions>>(

@@ -35,7 +35,6 @@ public sealed class PathPatternTests
     [InlineData("UnreplicatedPaths", "(", "UnreplicatedPaths[0] is \"(\"")]
     [InlineData("UnreplicatedPaths", "(?=x)x", "without look-around")]
     [InlineData("ReadOnlyPaths", @"(a)\1", "ReadOnlyPaths[0]")]
-    [InlineData("ReadOnlyPaths", "", "1 to 1000 characters")]
     public void A_pattern_that_is_none_stops_the_start_and_is_named(string option, string pattern, string named)
     {
         var section = new ConfigurationBuilder().AddInMemoryCollection([new($"{option}:0", pattern)]).Build();

@@ -173,7 +173,7 @@ internal static class NodeConfig
     // Returns a warning if there is a section for a node, and the options name none.
     private static string? Forgotten(IConfiguration? configuration)
     {
-        var keys = configuration?.GetSection("Akka").GetChildren() ?? [];
+        var keys = configuration is null ? [] : SessionsSection.WithoutEmpty(configuration.GetSection("Akka")).GetChildren();
         return keys.FirstOrDefault(key => key.Key.ToLowerInvariant() is "sessions" or "remote" or "cluster") is { } key
             ? $"The configuration has {key.Path}, and nothing reads it: set HoconSection to \"Akka\"."
             : null;

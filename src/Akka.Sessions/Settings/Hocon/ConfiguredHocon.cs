@@ -10,7 +10,7 @@ namespace Akka.Sessions.Hocon;
 /// </summary>
 internal static class ConfiguredHocon
 {
-    /// <summary>Reads the section as the key <c>akka</c>; false when there is none, or an empty one.</summary>
+    /// <summary>Reads the section as the key <c>akka</c>; false if there is none, or if it has no keys.</summary>
     public static bool ReadInto(HoconSection root, IConfiguration? configuration, string path)
     {
         var typed = new HoconSection(root.Place, root.Known!.Find("akka"));
@@ -19,8 +19,8 @@ internal static class ConfiguredHocon
             foreach (var section in Find(source, path.Trim())) Read(source, section, typed);
         }
 
-        if (Finished(typed) is not { } akka) return false;
-        root.Member("akka", root.Place).Add(akka);
+        if (typed.Members.Count == 0) return false;
+        root.Member("akka", root.Place).Add(Finished(typed) ?? new HoconSection(typed.Place, typed.Known));
         return true;
     }
 
@@ -59,7 +59,7 @@ internal static class ConfiguredHocon
 
     private static HoconText TextAt(IConfigurationProvider source, string path, HoconPlace place)
     {
-        var text = source.TryGet(path, out var value) ? value ?? "" : "";
+        var text = source.TryGet(path, out var value) && !string.IsNullOrWhiteSpace(value) ? value : "";
         // .NET reads any file as UTF-8, and puts this in place of what is not.
         if (text.Contains('\uFFFD', StringComparison.Ordinal))
             throw place.Refuse("it has a character that is not UTF-8: save its file as UTF-8.");

@@ -13,7 +13,8 @@ public sealed class ConfiguredHoconTests
 
     [Fact]
     public void Any_text_comes_back_as_it_was_but_for_white_space_around_it() => Law.Holds(
-        Gen.Elements(Alphabet.ToCharArray()).NonEmptyListOf().Select(letters => new string([.. letters])),
+        Gen.Elements(Alphabet.ToCharArray()).NonEmptyListOf().Select(letters => new string([.. letters]))
+            .Where(text => !string.IsNullOrWhiteSpace(text)),
         text => Read(("a:list:0", text), ("a:list:1", "x"), ("a:text", text)) is var hocon
             && hocon.GetString("akka.a.text")?.Trim() == text.Trim()
             && hocon.GetStringList("akka.a.list").Select(item => item.Trim()).SequenceEqual([text.Trim(), "x"]));
@@ -40,10 +41,10 @@ public sealed class ConfiguredHoconTests
     }
 
     [Fact]
-    public void What_is_empty_is_left_to_its_default_and_a_section_of_nothing_is_refused()
+    public void What_is_empty_is_left_to_its_default_and_a_missing_section_is_refused()
     {
         Assert.False(Read(("role", ""), ("n", "1")).HasPath("akka.role"));
-        Assert.Throws<SessionSettingsException>(() => Read(("role", "")));
+        Assert.False(Read(("role", " ")).HasPath("akka.role"));
         Assert.Throws<SessionSettingsException>(() => NodeConfig.ReadSection(configuration: null, "Akka", warn: null));
     }
 
