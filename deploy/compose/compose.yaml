@@ -1,4 +1,6 @@
-# Three shops behind HAProxy at http://localhost:8080, from the root of the repository: docker compose -f deploy/compose/compose.yaml up --build
+# Three shops behind HAProxy at http://localhost:8080, from the root of the repository:
+#   export SHOP_SECRET=$(openssl rand -hex 16)    # once: keep it, because shops that start later need the same
+#   docker compose -f deploy/compose/compose.yaml up --build
 # Carts and keys outlive the shops in a volume of their own. "--scale shop=5" starts two more.
 #
 # With new code that command would replace all shops at once. Visitors notice nothing if each new one is ready before an old one stops:
@@ -22,6 +24,8 @@ services:
       ASPNETCORE_HTTP_PORTS: "8080"
       # The name of this service leads to all its containers.
       AkkaSessions__Nodes: shop
+      # Only shops that know it get into the cluster.
+      AkkaSessions__Secret: ${SHOP_SECRET:?Set it to the output of openssl rand -hex 16}
       Node__Keep: /kept
     volumes:
       - kept:/kept

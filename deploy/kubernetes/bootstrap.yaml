@@ -1,5 +1,5 @@
 # The shop's pods, in place of the Deployment and the service "shop" of shop.yaml: they find each other by Akka.Management, with
-# hocon/bootstrap.conf.
+# hocon/bootstrap.conf. Create the secret "shop" first, as shop.yaml says.
 
 apiVersion: v1
 kind: ServiceAccount
@@ -68,6 +68,12 @@ spec:
           env:
             - name: ASPNETCORE_HTTP_PORTS
               value: "8080"
+            # Only pods that know it get into the cluster.
+            - name: AkkaSessions__Secret
+              valueFrom:
+                secretKeyRef:
+                  name: shop
+                  key: sessions-secret
             - name: Node__Hocon
               value: bootstrap.conf
             - name: Node__Name

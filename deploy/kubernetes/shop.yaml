@@ -1,4 +1,6 @@
-# The shop of samples/Shop in three pods: kubectl apply -f deploy/kubernetes/shop.yaml
+# The shop of samples/Shop in three pods:
+#   kubectl create secret generic shop --from-literal=sessions-secret="$(openssl rand -hex 16)"
+#   kubectl apply -f deploy/kubernetes/shop.yaml
 # Build its image with deploy/compose/Dockerfile. docs/deploying.md says more.
 
 # Its name leads to all pods, so they find each other. A pod has to be found before it is ready.
@@ -57,6 +59,12 @@ spec:
               value: "8080"
             - name: AkkaSessions__Nodes
               value: shop
+            # Only pods that know it get into the cluster.
+            - name: AkkaSessions__Secret
+              valueFrom:
+                secretKeyRef:
+                  name: shop
+                  key: sessions-secret
             # Longer than it takes until no service sends requests to a pod that isn't ready.
             - name: AkkaSessions__DrainDelay
               value: "00:00:05"
@@ -102,7 +110,7 @@ spec:
       port: 80
       targetPort: http
 ---
-# Whoever reaches the cluster port can read every session: only the shop's own pods do.
+# Only the shop's own pods reach the cluster port. The secret doesn't protect the port of Akka.Management.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
 
 namespace Containers;
 
@@ -7,6 +8,9 @@ internal static class Docker
 {
     /// <summary>What Compose calls the containers' project.</summary>
     public const string Project = "shop-containers";
+
+    /// <summary>The secret of all shops in this run.</summary>
+    public static string Secret { get; } = RandomNumberGenerator.GetHexString(32);
 
     /// <returns>What it printed.</returns>
     /// <exception cref="InvalidOperationException">It failed. The message is what it said.</exception>
@@ -31,6 +35,7 @@ internal static class Docker
         {
             UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true,
         };
+        start.Environment["SHOP_SECRET"] = Secret;
         using var process = Process.Start(start)!;
         var errors = process.StandardError.ReadToEndAsync();
         var output = await process.StandardOutput.ReadToEndAsync();

@@ -11,11 +11,17 @@ public static class AkkaSessionsResourceExtensions
     /// <summary>
     /// Starts the project on several nodes of this machine, which share their sessions. Environment variables tell the project's
     /// <c>AddAkkaSessions()</c> of all nodes. Variables that you set yourself stay, and so do the project's own drain delay and log levels in
-    /// <c>appsettings.json</c>. When the application is published, only the number of replicas is set.
+    /// <c>appsettings.json</c>. When the application is published, only the number of replicas and the secret are set.
     /// </summary>
     /// <remarks>
+    /// <para>
+    /// The secret of the cluster is a secret parameter, which for a project "shop" is called <c>shop-sessions-secret</c>. Unless the app
+    /// host's configuration has a value for it, Aspire generates one, and keeps it in the app host's user secrets.
+    /// </para>
+    /// <para>
     /// Each start finds free ports, so the same app host can run twice at once, such as in a test. If you list the nodes yourself, give each
     /// run another list. Otherwise the second one fails with "Address already in use".
+    /// </para>
     /// </remarks>
     /// <param name="builder">The project.</param>
     /// <param name="replicas">
@@ -34,6 +40,6 @@ public static class AkkaSessionsResourceExtensions
             builder.WithReplicas(count);
         }
 
-        return builder.ApplicationBuilder.ExecutionContext.IsRunMode ? NodeVariables.SetOn(builder) : builder;
+        return NodeVariables.SetOn(builder);
     }
 }

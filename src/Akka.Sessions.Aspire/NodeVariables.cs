@@ -1,25 +1,30 @@
+using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 
 namespace Akka.Sessions.Aspire;
 
-/// <summary>The environment variables of a project's replicas on this machine. All replicas get the same.</summary>
+/// <summary>The environment variables of a project's replicas. All replicas get the same.</summary>
 internal sealed class NodeVariables
 {
     // The settings of a host, which these are by their prefix, count less than appsettings.json.
     private const string IfNotInSettings = "DOTNET_";
 
+    private const string SecretSuffix = "-sessions-secret";
+    private const int LongestName = 64;
+
     private readonly ProjectResource _project;
+    private readonly ParameterResource _secret;
     private readonly Lazy<string> _nodes;
 
-    private NodeVariables(ProjectResource project)
+    private NodeVariables(ProjectResource project, ParameterResource secret)
     {
-        _project = project;
+        (_project, _secret) = (project, secret);
         _nodes = new(() => string.Join(", ", FreePorts.Find(project.GetReplicaCount()).Select(port => $"127.0.0.1:{port}")));
     }
 
     public static IResourceBuilder<ProjectResource> SetOn(IResourceBuilder<ProjectResource> builder)
     {
-        var variables = new EnvironmentCallbackAnnotation(new NodeVariables(builder.Resource).SetIn);
+        var variables = new EnvironmentCallbackAnnotation(new NodeVariables(builder.Resource, SecretOf(builder)).SetIn);
         // Last of all, so that what the app host sets after this call is known.
         builder.ApplicationBuilder.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
         {
@@ -30,15 +35,28 @@ internal sealed class NodeVariables
         return builder.WithAnnotation(variables);
     }
 
+    private static ParameterResource SecretOf(IResourceBuilder<ProjectResource> builder)
+    {
+        var (application, project) = (builder.ApplicationBuilder, builder.Resource.Name);
+        var name = project[..Math.Min(project.Length, LongestName - SecretSuffix.Length)].TrimEnd('-') + SecretSuffix;
+        // A comma would make a list of two secrets.
+        var generated = new GenerateParameterDefault { MinLength = 32, Special = false };
+        return application.Resources.OfType<ParameterResource>().FirstOrDefault(parameter => IsSame(parameter.Name, name))
+            ?? application.AddParameter(name, generated, secret: true, persist: true).Resource;
+    }
+
     private void SetIn(EnvironmentCallbackContext context)
     {
+        Set("AkkaSessions__Secret", _secret);
+        if (!context.ExecutionContext.IsRunMode) return;
+
         if (_project.GetReplicaCount() > 1) Set("AkkaSessions__Nodes", _nodes.Value);
         // Aspire's proxy does not ask whether a node is ready, so nobody would notice while the node waits.
         Set($"{IfNotInSettings}AkkaSessions__DrainDelay", "00:00:00");
         // ASP.NET Core logs an error for each probe of a node that is still starting.
         Set($"{IfNotInSettings}Logging__LogLevel__Microsoft.Extensions.Diagnostics.HealthChecks", "None");
 
-        void Set(string name, string value)
+        void Set(string name, object value)
         {
             // An application finds its settings in any case.
             if (!context.EnvironmentVariables.Keys.Any(key => IsSame(key, name))) context.EnvironmentVariables[name] = value;

@@ -9,6 +9,7 @@ namespace Akka.Sessions.Aspire.Tests;
 public sealed class VariablesTests
 {
     private const string Nodes = "AkkaSessions__Nodes";
+    private const string Secret = "AkkaSessions__Secret";
 
     [Fact]
     public async Task All_replicas_get_the_same_list_with_a_port_for_each()
@@ -54,12 +55,40 @@ public sealed class VariablesTests
     }
 
     [Fact]
-    public async Task When_publishing_only_the_replicas_are_set()
+    public async Task All_replicas_get_one_secret_parameter_whose_generated_value_is_kept()
+    {
+        var project = Project().WithAkkaSessions(replicas: 3).WithAkkaSessions();
+
+        var secret = Assert.IsType<ParameterResource>((await VariablesOfAsync(project))[Secret]);
+
+        Assert.Same(secret, Assert.Single(project.ApplicationBuilder.Resources.OfType<ParameterResource>()));
+        Assert.Equal(("shop-sessions-secret", true), (secret.Name, secret.Secret));
+        Assert.Contains("UserSecrets", secret.Default!.GetType().Name, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_app_host_may_choose_the_secret()
+    {
+        var configured = Project("--Parameters:shop-sessions-secret=none").WithAkkaSessions();
+        var own = Project().WithEnvironment(Secret, "none").WithAkkaSessions();
+
+        var parameter = Assert.IsType<ParameterResource>((await VariablesOfAsync(configured))[Secret]);
+
+        Assert.Equal("none", await parameter.GetValueAsync(CancellationToken.None));
+        Assert.Equal("none", (await VariablesOfAsync(own))[Secret]);
+    }
+
+    [Fact]
+    public async Task When_publishing_only_the_replicas_and_the_secret_are_set()
     {
         var project = Project("--operation", "publish").WithAkkaSessions(replicas: 3);
 
-        Assert.Equal(3, project.Resource.GetReplicaCount());
-        Assert.DoesNotContain(await VariablesOfAsync(project), variable => variable.Key.Contains("AkkaSessions", StringComparison.Ordinal));
+        var (name, value) = Assert.Single(await VariablesOfAsync(project));
+
+        Assert.Equal((3, Secret), (project.Resource.GetReplicaCount(), name));
+        var secret = Assert.IsType<ParameterResource>(value);
+        Assert.True(secret.Secret);
+        Assert.Matches("^[A-Za-z0-9]{32}$", secret.Default!.GetDefaultValue());
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 
 namespace Akka.Sessions.TestSupport;
@@ -21,11 +22,13 @@ public sealed partial class Terminal : IAsyncDisposable
     /// <summary>How many programs were started to go on by themselves.</summary>
     public int Started => _jobs.Count;
 
+    /// <summary>Writes a file. Where a page shows a placeholder for the secret, the reader puts in a real one.</summary>
     public void Write(string file, string text)
     {
         var path = PathOf(file);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, text);
+        var secret = RandomNumberGenerator.GetHexString(32);
+        File.WriteAllText(path, text.Replace("<openssl rand -hex 16>", secret, StringComparison.Ordinal));
     }
 
     public string PathOf(string file) => Path.Combine(_folder, file);

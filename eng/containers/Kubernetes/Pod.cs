@@ -74,8 +74,9 @@ internal sealed class Pod(V1PodTemplateSpec template, string name, string addres
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var variable in _container.Env)
         {
-            var value = variable.ValueFrom?.FieldRef.FieldPath switch
+            var value = variable.ValueFrom?.FieldRef?.FieldPath switch
             {
+                null when variable.ValueFrom?.SecretKeyRef is not null => Docker.Secret,
                 null => variable.Value,
                 "metadata.name" => Name,
                 "status.podIP" => Address,

@@ -22,6 +22,10 @@ public sealed class ComposeTests
         Assert.Null(shop.Hostname);
     }
 
+    [Fact]
+    public void The_shops_do_not_start_without_a_secret_from_the_environment() =>
+        Assert.StartsWith("${SHOP_SECRET:?", Services["shop"].Environment["AkkaSessions__Secret"], StringComparison.Ordinal);
+
     // Nobody else has it, so a registry that is asked for it finds nothing.
     [Fact]
     public void The_image_is_built_here()

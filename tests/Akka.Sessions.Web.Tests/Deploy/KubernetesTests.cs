@@ -89,6 +89,18 @@ public sealed class KubernetesTests
     }
 
     [Fact]
+    public void The_pods_get_the_secret_that_the_first_lines_create()
+    {
+        foreach (var container in Pods.Select(pod => pod.Containers[0]))
+        {
+            var secret = container.Env.Single(variable => variable.Name == "AkkaSessions__Secret").ValueFrom.SecretKeyRef;
+            var command = $"kubectl create secret generic {secret.Name} --from-literal={secret.Key}=";
+
+            Assert.Contains(command, Pages.Read("deploy", "kubernetes", "shop.yaml"), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public void Only_the_pods_themselves_reach_the_cluster_port()
     {
         var open = One<V1NetworkPolicy>().Spec.Ingress.Where(rule => rule.FromProperty is null).SelectMany(rule => rule.Ports);
