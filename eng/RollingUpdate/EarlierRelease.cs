@@ -4,7 +4,7 @@ using System.IO.Compression;
 
 namespace RollingUpdate;
 
-/// <summary>The shop as it was at an earlier release, in a folder that goes with it.</summary>
+/// <summary>An application as it was at an earlier release, in a folder that goes with it.</summary>
 /// <param name="commit">The release.</param>
 internal sealed class EarlierRelease(string commit) : IDisposable
 {
@@ -26,16 +26,24 @@ internal sealed class EarlierRelease(string commit) : IDisposable
     }
 
     /// <summary>Returns the path of the application.</summary>
-    public async Task<string> BuildAsync()
+    /// <param name="project">Its folder. If the release lacks that, today's files are built with the release's library.</param>
+    public async Task<string> BuildAsync(string project)
     {
         var archive = Path.Combine(_home.FullName, "source.zip");
         if (await GitAsync("archive", "--format=zip", $"--output={archive}", commit) != 0)
             throw new InvalidOperationException($"git could not write what {commit} holds to {archive}.");
         await ZipFile.ExtractToDirectoryAsync(archive, _home.FullName);
+        if (new DirectoryInfo(Path.Combine(_home.FullName, project)) is { Exists: false } folder)
+        {
+            folder.Create();
+            foreach (var file in Directory.GetFiles(Pages.PathOf(project)))
+                File.Copy(file, Path.Combine(folder.FullName, Path.GetFileName(file)));
+        }
+
         await using var build = new Job(
-            ["build", "samples/Shop", "-p:BuildProjectReferences=true", "-tl:off"], _home.FullName, Path.Combine(_home.FullName, "build.log"));
+            ["build", project, "-p:BuildProjectReferences=true", "-tl:off"], _home.FullName, Path.Combine(_home.FullName, "build.log"));
         await build.OutputAsync(Timeout);
-        return Shops.PathIn(Path.Combine(_home.FullName, "artifacts"));
+        return Shops.PathIn(Path.Combine(_home.FullName, "artifacts"), project);
     }
 
     public void Dispose() => _home.Delete(recursive: true);

@@ -3,7 +3,9 @@ using RollingUpdate;
 
 // Replaces the nodes of an earlier release by those of this build, one after the other, and back.
 // The first argument is its version or a commit. The default is the last release.
-var commit = args is [var named, ..] ? Release.CommitOf(named) : Release.All[^1].Commit;
+// With --secret, it switches the secret on and changes it instead.
+var playsSecret = args.Contains("--secret", StringComparer.Ordinal);
+var commit = Array.FindAll(args, word => word is not "--secret") is [var named, ..] ? Release.CommitOf(named) : Release.All[^1].Commit;
 using var release = new EarlierRelease(commit);
 if (!await release.IsHereAsync())
 {
@@ -14,9 +16,12 @@ if (!await release.IsHereAsync())
 using var interrupted = new CancellationTokenSource();
 using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt);
 using var termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Interrupt);
+var artifacts = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", ".."));
+if (playsSecret) return await SecretPlay.RunAsync(release, artifacts, interrupted.Token);
+
 await using var shops = new Shops(interrupted.Token);
 using var visitor = new Visitor(shops);
-var (before, now) = ("", Shops.PathIn(Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", ".."))));
+var (before, now) = ("", Shops.PathIn(artifacts, Shops.Sample));
 (string Promise, Func<Task<string>> Play)[] steps =
 [
     ("The earlier release still builds", BuildAsync),
@@ -29,7 +34,7 @@ return await Steps.PlayAsync(steps, interrupted.Token);
 
 async Task<string> BuildAsync()
 {
-    before = await release.BuildAsync();
+    before = await release.BuildAsync(Shops.Sample);
     return commit;
 }
 
