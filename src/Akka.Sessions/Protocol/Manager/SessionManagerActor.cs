@@ -81,7 +81,7 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
 
     public void Stop(SessionHandle session) => ((SessionEntry)session).Stop();
 
-    public void WakeAfter(TimeSpan time) => Timers.StartSingleTimer(Signal.Wake, Signal.Wake, time);
+    public void WakeAfter(TimeSpan time) => Timers.StartSingleTimer(Signal.Wake, new TimerFired(Signal.Wake), time);
 
     protected override void PreStart()
     {
@@ -96,9 +96,9 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
         _mediator.Tell(new Cluster.Tools.PublishSubscribe.Subscribe(_topic, _self));
         _notes.Subscribe(_self);
         var settings = _surroundings.Settings;
-        Timers.StartPeriodicTimer(Signal.Announce, Signal.Announce, settings.Replication.AnnounceInterval);
-        Timers.StartPeriodicTimer(Signal.TellAccesses, Signal.TellAccesses, settings.AccessInterval);
-        Timers.StartPeriodicTimer(Signal.Expire, Signal.Expire, settings.ExpiryInterval);
+        Timers.StartPeriodicTimer(Signal.Announce, new TimerFired(Signal.Announce), settings.Replication.AnnounceInterval);
+        Timers.StartPeriodicTimer(Signal.TellAccesses, new TimerFired(Signal.TellAccesses), settings.AccessInterval);
+        Timers.StartPeriodicTimer(Signal.Expire, new TimerFired(Signal.Expire), settings.ExpiryInterval);
     }
 
     protected override void PostStop()
@@ -129,6 +129,9 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
                 break;
             case Changed change:
                 _protocol.Receive(new NotesChanged([.. _notes.In(change).Values.Select(MemberNote.Read).OfType<MemberNote>()]));
+                break;
+            case TimerFired(var signal):
+                ThreadPool.UnsafeQueueUserWorkItem(ToSelf, signal, preferLocal: false);
                 break;
             case SubscribeAck:
                 _protocol.Receive(Signal.Subscribed);
@@ -172,8 +175,13 @@ internal sealed class SessionManagerActor : UntypedActor, IWithTimers, IManagerP
     private void OnRefusedBy(Address other)
     {
         var isMember = _cluster.State.Members.Any(member => member.Address.Equals(other) && member.Status is not MemberStatus.Down);
-        if (_cluster.IsTerminated || !isMember) return;
+        // The cluster's own view may lag behind this actor, or be ahead of it.
+        if (_cluster.IsTerminated || !isMember || !_members.HasMemberAt(other)) return;
         _surroundings.Log.RemovedUnnoticed(other.ToString());
         _cluster.Down(_cluster.SelfAddress);
     }
+
+    // The protocol takes late ticks for a standstill. A node whose thread pool is starved sends no heartbeats, so it stands still, too,
+    // even if the manager has its own thread. So each tick passes through the pool.
+    private sealed record TimerFired(object Signal);
 }
