@@ -1,5 +1,6 @@
 using Akka.Cluster.Hosting;
 using Akka.Hosting;
+using Akka.Remote.Hosting;
 using static Akka.Sessions.InProcess.Tests.Sockets.SecretNode;
 
 namespace Akka.Sessions.InProcess.Tests.Sockets;
@@ -18,7 +19,8 @@ public sealed class HostedSecretTests
     public async Task Akka_Hosting_shares_a_cluster_with_a_node_that_has_the_secret_and_keeps_its_dispatchers()
     {
         FreePorts.Release(_ports);
-        await using var hosted = await StartHostedAsync(S, (akka, services) => akka.WithSessions(services));
+        await using var hosted = await StartHostedAsync(
+            S, (akka, services) => akka.WithRemoting(new RemoteOptions()).WithDistributedPubSub("").WithSessions(services));
         await using var other = await StartAsync(S, services => services.AddSessionManager(
             options => (options.Nodes, options.SystemName, options.Hocon) = (Nodes, "shop", Haste)));
         await AllReadyAsync(hosted, other);
@@ -51,11 +53,13 @@ public sealed class HostedSecretTests
         Assert.Contains("call WithSessions(services)", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Another_transport_that_is_chosen_later_stops_the_start()
+    [Theory]
+    [InlineData(WithDotNetty, "")]
+    [InlineData("", WithDotNetty)]
+    public async Task Another_transport_stops_the_start(string before, string after)
     {
-        var refused = await Assert.ThrowsAsync<SessionSettingsException>(
-            () => StartHostedAsync(S, (akka, services) => akka.WithSessions(services).AddHocon(WithDotNetty, HoconAddMode.Prepend)));
+        var refused = await Assert.ThrowsAsync<SessionSettingsException>(() => StartHostedAsync(
+            S, (akka, services) => akka.AddHocon(before, HoconAddMode.Prepend).WithSessions(services).AddHocon(after, HoconAddMode.Prepend)));
 
         Assert.Contains("transport-class asks for another one", refused.Message, StringComparison.Ordinal);
     }

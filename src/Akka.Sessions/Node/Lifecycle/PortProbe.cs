@@ -38,8 +38,6 @@ internal sealed class PortProbe(
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2.5);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
-    private Finding Refused => secret.IsSet ? Finding.OtherSecret : Finding.NeedsSecret;
-
     /// <summary>
     /// Begins a connection as Akka.NET does. In every release, each side then says what it calls itself, even if it drops all messages to
     /// the address by which it was found.
@@ -94,28 +92,18 @@ internal sealed class PortProbe(
             return (Finding.Slow, address);
         }
 
+        var (withSecret, areAllRejected) = await secret.TrySecretsAsync(open, cancellationToken);
+        using var connection = withSecret ?? Connection.Plain(await open());
         try
         {
-            using var connection = await secret.ConnectAsync(open, cancellationToken);
-            return await AskNameAsync(connection.Stream, cancellationToken) is { } name ? (Finding.Slow, name) : (Finding.NoAnswer, null);
+            if (await AskNameAsync(connection.Stream, cancellationToken) is not { } name) return (Finding.NoAnswer, null);
+            if (withSecret is not null || secret.AllowsPlain) return (Finding.Slow, name);
+            // This answer has come without TLS, so it is only good for telling a person what is wrong.
+            return (areAllRejected ? Finding.OtherSecret : Finding.LacksSecret, null);
         }
         catch (SecretRefusedException)
         {
-            return (secret.AllowsPlain ? Refused : await AskWhyRefusedAsync(await open(), cancellationToken), null);
-        }
-    }
-
-    // This answer comes without TLS, so it is only good for telling a person what is wrong.
-    private async Task<Finding> AskWhyRefusedAsync(SocketStream socket, CancellationToken cancellationToken)
-    {
-        await using var plain = socket;
-        try
-        {
-            return await AskNameAsync(plain, cancellationToken) is null ? Finding.NoAnswer : Finding.LacksSecret;
-        }
-        catch (SecretRefusedException)
-        {
-            return Refused;
+            return (!secret.IsSet ? Finding.NeedsSecret : areAllRejected ? Finding.OtherSecret : Finding.Slow, null);
         }
     }
 

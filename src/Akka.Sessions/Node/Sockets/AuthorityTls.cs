@@ -18,9 +18,10 @@ internal sealed class AuthorityTls : IConnectionSecurity
     private const string Certificate = $"{SystemRequirements.Transport}.ssl.certificate";
     private const int LongestSubject = 200;
 
-    private static readonly TimeSpan FolderTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FolderTimeout = TimeSpan.FromSeconds(8);
 
     private readonly X509Certificate2Collection _trusted = [];
+    private volatile SslStreamCertificateContext? _own;
 
     private AuthorityTls(string authority, string path, string password)
     {
@@ -50,12 +51,13 @@ internal sealed class AuthorityTls : IConnectionSecurity
 
     public async Task<Connection> ConnectAsync(Func<Task<SocketStream>> open, CancellationToken cancellationToken)
     {
+        var own = await OwnContextAsync(cancellationToken);
         var socket = await open();
         return await Connection.WithTlsAsync(socket, tls => tls.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions
             {
                 TargetHost = socket.Other.Address.ToString(),
-                ClientCertificateContext = OwnContext(),
+                ClientCertificateContext = own,
                 CertificateChainPolicy = Connection.NewOfflinePolicy(),
                 RemoteCertificateValidationCallback = Validate,
                 AllowRenegotiation = false,
@@ -67,11 +69,15 @@ internal sealed class AuthorityTls : IConnectionSecurity
     public async Task<Connection?> AcceptAsync(Caller caller, CancellationToken cancellationToken)
     {
         // Nodes check whether other nodes are there, and hang up before TLS has begun.
-        if (!await caller.Socket.PeekAsync(new byte[1], cancellationToken)) return null;
+        var start = new byte[Frames.HeaderBytes];
+        if (!await caller.Socket.PeekAsync(start, cancellationToken)) return null;
+        if (Frames.MayBeFirst(start)) throw new AuthenticationException("It doesn't use TLS.");
+        if (!Connection.BeginsTls(start)) return null;
+        var own = await OwnContextAsync(cancellationToken);
         return await Connection.WithTlsAsync(caller.Socket, tls => tls.AuthenticateAsServerAsync(
             new SslServerAuthenticationOptions
             {
-                ServerCertificateContext = OwnContext(),
+                ServerCertificateContext = own,
                 ClientCertificateRequired = true,
                 CertificateChainPolicy = Connection.NewOfflinePolicy(),
                 RemoteCertificateValidationCallback = Validate,
@@ -98,19 +104,19 @@ internal sealed class AuthorityTls : IConnectionSecurity
         }
     }
 
-    // Akka.NET reads a folder in the background, and has no certificate until then.
-    private static async Task WaitForCertificateAsync(DotNettySslSetup setup)
+    // Akka.NET reads a folder in the background when it is asked. Until then it has no certificate, or only one that has expired.
+    private static async Task<X509Certificate2> CertificateOfAsync(DotNettySslSetup setup, CancellationToken cancellationToken)
     {
-        for (var begun = TimeProvider.System.GetTimestamp(); ; await Task.Delay(FolderTimeout / 200, TimeProvider.System))
+        var begun = TimeProvider.System.GetTimestamp();
+        while (true)
         {
             try
             {
-                _ = setup.Certificate;
-                return;
+                return setup.Certificate;
             }
             catch (InvalidOperationException) when (TimeProvider.System.GetElapsedTime(begun) < FolderTimeout)
             {
-                continue;
+                await Task.Delay(FolderTimeout / 100, TimeProvider.System, cancellationToken);
             }
         }
     }
@@ -124,12 +130,17 @@ internal sealed class AuthorityTls : IConnectionSecurity
                 log.Log(Event.LogLevel.ErrorLevel, null, $"{peer} is not let in. {objection}");
                 return false;
             });
-        Blocking.Wait(Task.Run(() => WaitForCertificateAsync(setup)));
+        Blocking.Wait(Task.Run(() => CertificateOfAsync(setup, CancellationToken.None)));
         return setup;
     }
 
-    private SslStreamCertificateContext OwnContext() =>
-        SslStreamCertificateContext.Create(ForDotNetty.Certificate, additionalCertificates: null, offline: true);
+    private async Task<SslStreamCertificateContext> OwnContextAsync(CancellationToken cancellationToken)
+    {
+        var (certificate, context) = (await CertificateOfAsync(ForDotNetty, cancellationToken), _own);
+        return context is not null && context.TargetCertificate.Thumbprint == certificate.Thumbprint
+            ? context
+            : _own = SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true);
+    }
 
     // The exception takes the reason to the log.
     private bool Validate(object sender, X509Certificate? theirs, X509Chain? sent, SslPolicyErrors errors) =>

@@ -35,22 +35,42 @@ internal sealed class ClusterSecret : IConnectionSecurity, IDisposable
     public string Fingerprints => string.Join(", ", _keys.Select(key => key.Fingerprint));
 
     /// <summary>Tries each secret in turn, and then a plain connection if that is allowed.</summary>
-    public async Task<Connection> ConnectAsync(Func<Task<SocketStream>> open, CancellationToken cancellationToken)
+    public async Task<Connection> ConnectAsync(Func<Task<SocketStream>> open, CancellationToken cancellationToken) =>
+        (await TrySecretsAsync(open, cancellationToken)).Connection
+            ?? (AllowsPlain ? Connection.Plain(await open()) : throw new SecretRefusedException());
+
+    /// <summary>
+    /// Returns a connection with the first secret that fits. Without one, it says whether the other end has rejected every secret. If the
+    /// other end has only hung up or kept silent, it may be busy, or have no secret at all.
+    /// </summary>
+    public async Task<(Connection? Connection, bool AreAllRejected)> TrySecretsAsync(
+        Func<Task<SocketStream>> open, CancellationToken cancellationToken)
     {
+        var rejected = 0;
         foreach (var key in _keys)
         {
-            if (await TryConnectAsync(await open(), key, cancellationToken) is { } connection) return connection;
+            var socket = await open();
+            using var timeout = new CancellationTokenSource(AllowsPlain ? PlainFallbackTimeout : Timeout.InfiniteTimeSpan, TimeProvider.System);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            try
+            {
+                return (await Connection.WithTlsAsync(socket, tls => tls.AuthenticateAsClientAsync(key.NewClientOptions(), either.Token)), false);
+            }
+            catch (Exception e) when (e is AuthenticationException or OperationCanceledException || SocketStream.IsEnd(e))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (e is AuthenticationException) rejected++;
+            }
         }
 
-        return AllowsPlain ? Connection.Plain(await open()) : throw new SecretRefusedException();
+        return (null, rejected == _keys.Length);
     }
 
     public async Task<Connection?> AcceptAsync(Caller caller, CancellationToken cancellationToken)
     {
         var (socket, start) = (caller.Socket, new byte[Frames.HeaderBytes]);
         if (!await socket.PeekAsync(start, cancellationToken)) return null;
-        // The first byte isn't enough, because a frame of 278 bytes begins with it, too.
-        if (start is [22, 3, >= 1 and <= 4, _]) return IsSet ? await TryAcceptAsync(caller, cancellationToken) : null;
+        if (Connection.BeginsTls(start)) return IsSet ? await TryAcceptAsync(caller, cancellationToken) : null;
         var isNode = Frames.MayBeFirst(start);
         if (isNode && AllowsPlain) return Connection.Plain(socket);
         if (isNode) socket.Write(Frames.Refusal);
@@ -63,21 +83,6 @@ internal sealed class ClusterSecret : IConnectionSecurity, IDisposable
     public void Dispose()
     {
         foreach (var key in _keys) key.Dispose();
-    }
-
-    private async Task<Connection?> TryConnectAsync(SocketStream socket, SecretKey key, CancellationToken cancellationToken)
-    {
-        using var timeout = new CancellationTokenSource(AllowsPlain ? PlainFallbackTimeout : Timeout.InfiniteTimeSpan, TimeProvider.System);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        try
-        {
-            return await Connection.WithTlsAsync(socket, tls => tls.AuthenticateAsClientAsync(key.NewClientOptions(), either.Token));
-        }
-        catch (Exception e) when (e is AuthenticationException or OperationCanceledException || SocketStream.IsEnd(e))
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            return null;
-        }
     }
 
     private async Task<Connection?> TryAcceptAsync(Caller caller, CancellationToken cancellationToken)
@@ -94,7 +99,12 @@ internal sealed class ClusterSecret : IConnectionSecurity, IDisposable
 
         ValueTask<SslServerAuthenticationOptions> Choose(SslStream tls, SslClientHelloInfo hello, object? state, CancellationToken token)
         {
-            var key = Array.Find(_keys, key => key.ServerName == hello.ServerName) ?? throw new SecretRefusedException();
+            if (Array.Find(_keys, key => key.ServerName == hello.ServerName) is not { } key)
+            {
+                caller.Socket.Write(Frames.Refusal);
+                throw new SecretRefusedException();
+            }
+
             caller.HasNamedSecret = true;
             return new(key.NewServerOptions());
         }

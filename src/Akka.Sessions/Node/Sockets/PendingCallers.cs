@@ -31,8 +31,8 @@ internal sealed class PendingCallers
     private readonly List<Caller> _callers = [];
 
     /// <summary>
-    /// Adds a caller, and returns the one that must make room, if any. That one is from the address with the most callers. There it is the
-    /// oldest that has named no secret, or else the oldest.
+    /// Adds a caller, and returns the one that must make room, if any. Callers that have named a secret go last. Of the others,
+    /// it is the oldest from the address with the most callers.
     /// </summary>
     public Caller? Add(Caller caller)
     {
@@ -40,7 +40,8 @@ internal sealed class PendingCallers
         {
             var evicted = _callers.Count < Limit
                 ? null
-                : _callers.GroupBy(other => other.Address).MaxBy(callers => callers.Count())!.MinBy(other => other.HasNamedSecret);
+                : _callers.GroupBy(other => (other.HasNamedSecret, other.Address))
+                    .MinBy(group => (group.Key.HasNamedSecret, -group.Count()))!.First();
             if (evicted is not null) _callers.Remove(evicted);
             _callers.Add(caller);
             return evicted;

@@ -38,7 +38,8 @@ internal static partial class SecretList
             : $"has an entry of {secret.Length} characters. A secret needs at least {LeastLength}, and has no comma. {HowToMake}";
     }
 
-    [GeneratedRegex(@"^(<.*>|\$\(.*\)|\$\{.*\}|`.*`|\{\{.*\}\})$", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"^(<.*>|\$\(.*\)|[$#]\{.*\}#?|\$[A-Z_]+|%\w+%|`.*`|\{\{.*\}\}|@Microsoft\..*)$", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
     private static partial Regex Placeholder();
 
     [GeneratedRegex(@"^none[\s;]|[\s;]none$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]

@@ -15,7 +15,7 @@ internal sealed class SocketAssociation(Connection connection, Address self, Add
     private const int ReadBufferBytes = 16 * 1024;
 
     // The last frames say why a connection ends.
-    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
 
     // Akka.Remote never claims a connection that is made after it has given up.
     private static readonly TimeSpan ClaimTimeout = TimeSpan.FromSeconds(30);

@@ -47,9 +47,29 @@ public sealed class PortProbeTests : IDisposable
         Assert.Equal(Finding.Slow, (await probing).Finding);
     }
 
+    [Theory]
+    [InlineData(true, (int)Finding.OtherSecret)]
+    [InlineData(false, (int)Finding.Slow)]
+    public async Task A_node_has_another_secret_only_if_it_says_so_and_not_if_it_hangs_up(bool saysSo, int finding)
+    {
+        using var secret = new ClusterSecret("00112233445566778899aabbccddeeff");
+        _port.Listen();
+        _lookup.SetResult([IPAddress.Loopback]);
+
+        var probing = ProbeAsync(secret);
+        foreach (var refuses in new[] { saysSo, true })
+        {
+            using var accepted = await _port.AcceptAsync();
+            await accepted.ReceiveAsync(new byte[8192]);
+            if (refuses) await accepted.SendAsync(Frames.Refusal.ToArray());
+        }
+
+        Assert.Equal((Finding)finding, (await probing).Finding);
+    }
+
     public void Dispose() => _port.Dispose();
 
-    private Task<ProbeResult> ProbeAsync() =>
-        new PortProbe(Address.Parse("akka.tcp://shop@127.0.0.1:4053"), ClusterSecret.None, AddressFamily.InterNetwork, _clock, (_, _) => _lookup.Task)
+    private Task<ProbeResult> ProbeAsync(ClusterSecret? secret = null) =>
+        new PortProbe(Address.Parse("akka.tcp://shop@127.0.0.1:4053"), secret ?? ClusterSecret.None, AddressFamily.InterNetwork, _clock, (_, _) => _lookup.Task)
             .ProbeAsync(new("akka.tcp", "shop", "web1", ((IPEndPoint)_port.LocalEndPoint!).Port));
 }

@@ -28,6 +28,15 @@ public sealed class PendingCallersTests
         for (var i = 0; i < PendingCallers.Limit * 2; i++) Assert.NotSame(node, Assert.IsType<Caller>(_pending.Add(From("10.0.0.1"))));
     }
 
+    [Fact]
+    public void A_flood_from_many_addresses_does_not_push_out_a_node_with_two_handshakes()
+    {
+        var node = Fill(2, "10.0.0.1");
+        foreach (var handshake in node) handshake.HasNamedSecret = true;
+
+        for (var i = 0; i < PendingCallers.Limit * 2; i++) Assert.DoesNotContain(_pending.Add(From($"fd00::{i:x}")), node);
+    }
+
     private static Caller From(string address) => new(socket: null!, IPAddress.Parse(address));
 
     private Caller[] Fill(int count, string address)
