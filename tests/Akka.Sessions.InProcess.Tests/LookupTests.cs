@@ -62,6 +62,22 @@ public sealed class LookupTests
 
         Assert.NotNull(found.Session);
         Assert.Equal([forged], found.DeniedTokens);
+        Assert.False(found.IsBehindTokens);
+    }
+
+    [Fact]
+    public async Task A_lookup_says_whether_the_commit_of_a_token_is_still_on_its_way()
+    {
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(2, "akka.sessions.lookup.token-timeout = 200 ms");
+        var id = await cluster[0].CreateAsync("user", "ann");
+        cluster.Network.Partition([0], [1]);
+        var token = (await cluster[0].SetAsync(id, "user", "bob", CommitLevel.None)).Token!.Value;
+
+        Assert.True(await cluster[1].Manager.FindAsync(id, [token]) is { Session: not null, IsBehindTokens: true });
+
+        await cluster.HealAsync();
+        await Eventually.HoldsAsync("the commit", async () => !(await cluster[1].Manager.FindAsync(id, [token])).IsBehindTokens);
+        Assert.Equal("bob", await cluster[1].ReadAsync(id, "user"));
     }
 
     [Fact]

@@ -70,6 +70,14 @@ internal sealed class SessionsMiddleware(RequestDelegate next, WebSessions sessi
     private async Task ServeAsync(HttpContext context, RequestSession session)
     {
         await session.Search.RunAsync(context.RequestAborted);
+        // A lease covers only what was written under it. The request that began the session, or gave it this id, had no such lease.
+        if (session is { NeedsLease: true, LacksOwnWrites: true })
+        {
+            sessions.Log.ExclusiveRefused("The browser's last change did not arrive here within akka.sessions.lookup.token-timeout.");
+            ResponseCommitter.Refuse(context.Response);
+            return;
+        }
+
         if (session.Former is FormerSession.Unknown && session.Binding.Chosen.Id is not null) sessions.LoneNodes.OnUnknownSession(context);
         context.Features.Set<ISessionFeature>(session);
         context.Features.Set<IReplicatedSessionFeature>(session);

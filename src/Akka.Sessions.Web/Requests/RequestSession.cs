@@ -71,6 +71,9 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     /// <summary>The session that the cookie <c>.next</c> names.</summary>
     public IReplicatedSession? Next { get; set; }
 
+    /// <summary>The session may lack a change that this browser has made, because that change has not reached this node in time.</summary>
+    public bool LacksOwnWrites { get; set; }
+
     public FormerSession Former => Binding.IdState is IdState.Kept ? Binding.Chosen.Former : FormerSession.Found;
 
     public CommitLevel? CommitLevel { get; set; }

@@ -56,6 +56,7 @@ internal readonly struct SessionSearch(RequestSession request, WebSessions sessi
 
         (request.Binding, request.Next) = (request.Binding.Found(cookie, next), beside.Session);
         request.Current = lookup.Session ?? beside.Session;
+        request.LacksOwnWrites = (lookup.Session is null ? beside : lookup) is { Session: not null, IsBehindTokens: true };
         if (request.Former is FormerSession.Unanswered) sessions.Log.LookupUnanswered();
     }
 }

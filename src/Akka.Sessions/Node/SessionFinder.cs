@@ -34,6 +34,7 @@ internal static class SessionFinder
     {
         using var span = SessionActivities.Load();
         var denied = isCurrent ? [] : await node.WaitForAsync(tokens!, cancellationToken);
+        var isBehind = !isCurrent && !node.Shared.Applied.Covers([.. tokens!.Except(denied)]);
         var (isJoining, carriesTokens) = (IsJoining(node), tokens is { Count: > 0 });
         var found = await FindAnywhereAsync(node, id, carriesTokens, enough, cancellationToken);
         if (isJoining && found is { IsCertain: false, Session: null })
@@ -43,6 +44,7 @@ internal static class SessionFinder
         }
 
         span.Concluded(found);
+        found = found with { IsBehindTokens = isBehind };
         return denied.Count == 0 ? found : found with { DeniedTokens = denied };
     }
 

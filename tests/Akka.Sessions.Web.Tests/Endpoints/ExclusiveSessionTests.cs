@@ -33,6 +33,21 @@ public sealed class ExclusiveSessionTests
         Assert.Empty(app.Manager.Leases);
     }
 
+    [Fact]
+    public async Task It_does_not_run_without_the_last_change_of_its_browser_but_other_endpoints_do()
+    {
+        await using var app = await StartAsync(Set);
+        var browser = await VisitAsync(app);
+        var commits = app.Manager.Commits.Count;
+        app.Manager.IsBehindTokens = true;
+
+        Assert.Equal(503, (await browser.GetAsync("/exclusive")).Status);
+
+        Assert.Equal(commits, app.Manager.Commits.Count);
+        Assert.Contains(app.Log, line => line.Contains("last change did not arrive", StringComparison.Ordinal));
+        Assert.Equal(200, (await browser.GetAsync("/other")).Status);
+    }
+
     [Theory]
     [InlineData("/exclusive", CommitLevel.Majority)]
     [InlineData("/exclusive/all", CommitLevel.All)]

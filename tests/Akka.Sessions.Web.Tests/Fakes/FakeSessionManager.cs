@@ -73,6 +73,9 @@ internal class FakeSessionManager : ISessionManager
 
     public IReplicatedSession Create(SessionId id) => new FakeSession(this, id, new(Now));
 
+    /// <summary>The commits that tokens name never arrive in time.</summary>
+    public bool IsBehindTokens { get; set; }
+
     public async ValueTask<SessionLookup> FindAsync(
         SessionId id, IReadOnlyList<SessionToken>? tokens = null, CancellationToken cancellationToken = default)
     {
@@ -82,7 +85,7 @@ internal class FakeSessionManager : ISessionManager
         var lookup = Stored.TryGetValue(id, out var stored)
             ? new SessionLookup(new FakeSession(this, id, stored), null, true)
             : new SessionLookup(null, Ended.TryGetValue(id, out var reason) ? reason : null, IsCertain) { EndedFor = EndedFor };
-        return lookup with { DeniedTokens = [.. (tokens ?? []).Where(Denied.ContainsKey)] };
+        return lookup with { DeniedTokens = [.. (tokens ?? []).Where(Denied.ContainsKey)], IsBehindTokens = IsBehindTokens };
     }
 
     /// <summary>Who has asked for a session of their own; granted in turn unless it is refused.</summary>
