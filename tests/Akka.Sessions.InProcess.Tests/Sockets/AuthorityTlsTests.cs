@@ -44,7 +44,8 @@ public sealed class AuthorityTlsTests : IDisposable
         issuer.Start();
         var node = Start(_port, ours, "node", new());
 
-        Assert.True(await Certificates.IsRefusedAsync(Certificates.CallAsync(_port, "node", Certificates.SignedBy(theirs, "caller", issuer))));
+        Assert.True(await Certificates.IsRefusedAsync(Certificates.CallAsync(_port, "node",
+            Certificates.SignedBy(theirs, "caller", issuer))));
 
         Assert.False(issuer.Pending());
         await node.Terminate();

@@ -19,12 +19,13 @@ internal static class Certificates
         return request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
     }
 
-    /// <summary>Returns a certificate with its key as PKCS#12. It may name a port of this machine at which its issuer can be fetched.</summary>
+    /// <summary>Returns a certificate with its key as PKCS#12. It may name a listener from which to fetch its issuer.</summary>
     public static byte[] SignedBy(X509Certificate2 authority, string name, TcpListener? issuer = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")], false));
+        request.CertificateExtensions.Add(
+            new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")], false));
         if (issuer is not null)
             request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(null, [$"http://{issuer.LocalEndpoint}/ca.crt"]));
         using var signed = request.Create(
@@ -42,7 +43,8 @@ internal static class Certificates
         await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
         {
             TargetHost = serverName,
-            ClientCertificateContext = SslStreamCertificateContext.Create(X509CertificateLoader.LoadPkcs12(pkcs12, ""), null, offline: true),
+            ClientCertificateContext =
+                SslStreamCertificateContext.Create(X509CertificateLoader.LoadPkcs12(pkcs12, ""), null, offline: true),
             CertificateChainPolicy = Connection.NewOfflinePolicy(),
             RemoteCertificateValidationCallback = (_, theirs, _, _) => theirs is not null,
         });

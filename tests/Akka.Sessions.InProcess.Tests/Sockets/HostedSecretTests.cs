@@ -10,7 +10,8 @@ public sealed class HostedSecretTests
 {
     private const string Haste = """
         akka.logger-startup-timeout = 2 m
-        akka.cluster { seed-node-timeout = 1 s, gossip-interval = 100 ms, leader-actions-interval = 100 ms, periodic-tasks-initial-delay = 100 ms }
+        akka.cluster { seed-node-timeout = 1 s, gossip-interval = 100 ms, leader-actions-interval = 100 ms }
+        akka.cluster { periodic-tasks-initial-delay = 100 ms }
         """;
 
     private readonly int[] _ports = FreePorts.Find(2);
@@ -39,7 +40,8 @@ public sealed class HostedSecretTests
     {
         await using var hosted = await StartHostedAsync(secret, (akka, services) => akka.WithSessions(services));
 
-        Assert.Contains("DotNetty", hosted.System.Settings.Config.GetString("akka.remote.dot-netty.tcp.transport-class"), StringComparison.Ordinal);
+        Assert.Contains(
+            "DotNetty", hosted.System.Settings.Config.GetString("akka.remote.dot-netty.tcp.transport-class"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -59,7 +61,8 @@ public sealed class HostedSecretTests
     public async Task Another_transport_stops_the_start(string before, string after)
     {
         var refused = await Assert.ThrowsAsync<SessionSettingsException>(() => StartHostedAsync(
-            S, (akka, services) => akka.AddHocon(before, HoconAddMode.Prepend).WithSessions(services).AddHocon(after, HoconAddMode.Prepend)));
+            S, (akka, services) => akka.AddHocon(before, HoconAddMode.Prepend).WithSessions(services)
+                .AddHocon(after, HoconAddMode.Prepend)));
 
         Assert.Contains("transport-class asks for another one", refused.Message, StringComparison.Ordinal);
     }

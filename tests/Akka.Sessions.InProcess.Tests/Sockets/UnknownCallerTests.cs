@@ -53,7 +53,8 @@ public sealed class UnknownCallerTests
         await using var node = await StartAsync(S, _ports[0], _ports[..1]);
         using var authority = Certificates.NewAuthority("theirs");
 
-        var failure = await Record.ExceptionAsync(() => Certificates.CallAsync(_ports[0], "shop", Certificates.SignedBy(authority, "caller")));
+        var failure = await Record.ExceptionAsync(
+            () => Certificates.CallAsync(_ports[0], "shop", Certificates.SignedBy(authority, "caller")));
 
         Assert.True(failure is IOException or AuthenticationException, $"{failure}");
     }

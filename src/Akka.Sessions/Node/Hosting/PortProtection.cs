@@ -26,8 +26,8 @@ internal sealed class PortProtection(IOptions<SessionsOptions> options, ILoggerF
         if (TransportSetup.Of(system).Security != Secret)
         {
             throw new SessionSettingsException(
-                $"{ClusterSecret.Setting} is set, but the application's actor system would let in nodes without it. With Akka.Hosting, call "
-                + "WithSessions(services). An actor system that is made in another way can't use a secret.");
+                $"{ClusterSecret.Setting} is set, but the application's actor system would let in nodes without it. With Akka.Hosting, "
+                + "call WithSessions(services). An actor system that is made in another way can't use a secret.");
         }
 
         // HOCON that was added later may have chosen another transport.

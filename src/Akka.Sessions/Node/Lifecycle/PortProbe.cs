@@ -23,7 +23,8 @@ internal sealed record ProbeResult(Address Address, TimeSpan Begun, Finding Find
 /// <param name="clock">The time.</param>
 /// <param name="resolve">Returns the IP addresses of a name.</param>
 internal sealed class PortProbe(
-    Address self, ClusterSecret secret, AddressFamily family, TimeProvider clock, Func<string, CancellationToken, Task<IPAddress[]>> resolve)
+    Address self, ClusterSecret secret, AddressFamily family, TimeProvider clock,
+    Func<string, CancellationToken, Task<IPAddress[]>> resolve)
 {
     private const string Scheme = "akka.";
     private const string TlsScheme = "akka.ssl.tcp";

@@ -97,8 +97,8 @@ internal sealed class AuthorityTls : IConnectionSecurity
         {
             return read();
         }
-        catch (Exception e)
-            when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException or InvalidOperationException)
+        catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException
+            or InvalidOperationException)
         {
             throw new SessionSettingsException($"{key} is \"{path}\", which cannot be read: {e.Message}", e);
         }
@@ -124,7 +124,8 @@ internal sealed class AuthorityTls : IConnectionSecurity
     private DotNettySslSetup SetupWith(TlsCertificateSource own)
     {
         var setup = DotNettySslSetup.FromSource(
-            own, suppressValidation: false, requireMutualAuthentication: true, validateCertificateHostname: false, (theirs, sent, peer, _, log) =>
+            own, suppressValidation: false, requireMutualAuthentication: true, validateCertificateHostname: false,
+            (theirs, sent, peer, _, log) =>
             {
                 if (ObjectionTo(theirs, sent) is not { } objection) return true;
                 log.Log(Event.LogLevel.ErrorLevel, null, $"{peer} is not let in. {objection}");

@@ -50,11 +50,13 @@ internal sealed class ClusterSecret : IConnectionSecurity, IDisposable
         foreach (var key in _keys)
         {
             var socket = await open();
-            using var timeout = new CancellationTokenSource(AllowsPlain ? PlainFallbackTimeout : Timeout.InfiniteTimeSpan, TimeProvider.System);
+            using var timeout =
+                new CancellationTokenSource(AllowsPlain ? PlainFallbackTimeout : Timeout.InfiniteTimeSpan, TimeProvider.System);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             try
             {
-                return (await Connection.WithTlsAsync(socket, tls => tls.AuthenticateAsClientAsync(key.NewClientOptions(), either.Token)), false);
+                var options = key.NewClientOptions();
+                return (await Connection.WithTlsAsync(socket, tls => tls.AuthenticateAsClientAsync(options, either.Token)), false);
             }
             catch (Exception e) when (e is AuthenticationException or OperationCanceledException || SocketStream.IsEnd(e))
             {
@@ -77,7 +79,8 @@ internal sealed class ClusterSecret : IConnectionSecurity, IDisposable
         socket.EndWriting();
         // If a socket is closed with unread bytes, the caller may never see the answer.
         _ = await socket.ReadAsync(new byte[Frames.HeaderBytes + Frames.FirstFrameLimit], cancellationToken);
-        return isNode ? throw new SecretRefusedException($"It has another secret, or none. This node's fingerprint is {Fingerprints}.") : null;
+        if (!isNode) return null;
+        throw new SecretRefusedException($"It has another secret, or none. This node's fingerprint is {Fingerprints}.");
     }
 
     public void Dispose()
@@ -89,7 +92,8 @@ internal sealed class ClusterSecret : IConnectionSecurity, IDisposable
     {
         try
         {
-            return await Connection.WithTlsAsync(caller.Socket, tls => tls.AuthenticateAsServerAsync(Choose, state: null, cancellationToken));
+            return await Connection.WithTlsAsync(
+                caller.Socket, tls => tls.AuthenticateAsServerAsync(Choose, state: null, cancellationToken));
         }
         catch (AuthenticationException)
         {

@@ -14,7 +14,8 @@ internal static class Frames
     /// <summary>What a node gets instead of a frame if it calls without the secret: the alert of TLS for a failed handshake.</summary>
     public static ReadOnlySpan<byte> Refusal => [21, 3, 3, 0, 2, 2, 40];
 
-    public static bool MayBeFirst(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadInt32LittleEndian(header) is > 0 and <= FirstFrameLimit;
+    public static bool MayBeFirst(ReadOnlySpan<byte> header) =>
+        BinaryPrimitives.ReadInt32LittleEndian(header) is > 0 and <= FirstFrameLimit;
 
     /// <summary>Writes the header and the payload in one call, so that they leave in one packet.</summary>
     public static void Write(Stream stream, ReadOnlySpan<byte> payload)

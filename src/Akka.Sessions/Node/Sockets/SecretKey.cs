@@ -31,7 +31,8 @@ internal sealed class SecretKey : IDisposable
         _context = SslStreamCertificateContext.Create(_certificate, additionalCertificates: null, offline: true);
         _publicKey = _certificate.PublicKey.ExportSubjectPublicKeyInfo();
         // The name makes the first message of TLS longer than 255 bytes. An earlier release takes a shorter one for a frame, and waits.
-        var labels = Convert.ToHexStringLower(SHA512.HashData(_certificate.GetPublicKey())).Chunk(LabelLength).Select(label => new string(label));
+        var labels = Convert.ToHexStringLower(SHA512.HashData(_certificate.GetPublicKey()))
+            .Chunk(LabelLength).Select(label => new string(label));
         ServerName = string.Join('.', labels) + ".akka-sessions.invalid";
     }
 

@@ -39,7 +39,8 @@ internal static partial class SecretList
     }
 
     [GeneratedRegex(
-        @"^(<.*>|\$\(.*\)|[$#]\{.*\}#?|\$[A-Z_]+|%\w+%|`.*`|\{\{.*\}\}|@Microsoft\..*)$", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
+        @"^(<.*>|\$\(.*\)|[$#]\{.*\}#?|\$[A-Z_]+|%\w+%|`.*`|\{\{.*\}\}|@Microsoft\..*)$",
+        RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
     private static partial Regex Placeholder();
 
     [GeneratedRegex(@"^none[\s;]|[\s;]none$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]

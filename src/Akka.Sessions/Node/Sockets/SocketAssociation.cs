@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
@@ -29,19 +30,8 @@ internal sealed class SocketAssociation(Connection connection, Address self, Add
     public async Task RunAsync()
     {
         var claimed = ReadHandlerSource.Task;
-        await ((Task)Task.WhenAny(claimed, _closing.Task).WaitAsync(ClaimTimeout, TimeProvider.System)).ConfigureAwait(NeverFails);
-        if (claimed.IsCompletedSuccessfully)
-        {
-            var remoting = await claimed;
-            var reading = Task.Factory.StartNew(() => Read(remoting), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            await Task.WhenAny(reading, _closing.Task).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            await ((Task)reading.WaitAsync(CloseTimeout, TimeProvider.System)).ConfigureAwait(NeverFails);
-            await connection.Socket.DisposeAsync();
-            await ((Task)reading).ConfigureAwait(NeverFails);
-            if (reading.Exception?.InnerException is { } failure) log.ConnectionEnded(connection.Socket.Other, failure.Message);
-            remoting.Notify(new Disassociated(reading.IsCompletedSuccessfully ? await reading : DisassociateInfo.Unknown));
-        }
-
+        await WaitAsync(Task.WhenAny(claimed, _closing.Task), ClaimTimeout);
+        if (claimed.IsCompletedSuccessfully) await ReadToEndAsync(await claimed);
         lock (_writing)
         {
             _closing.TrySetResult();
@@ -79,7 +69,22 @@ internal sealed class SocketAssociation(Connection connection, Address self, Add
         }
     }
 
-    private static ConfigureAwaitOptions NeverFails => ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding;
+    // Never throws, and always goes on in the thread pool.
+    private static ConfiguredTaskAwaitable WaitAsync(Task task, TimeSpan timeout) => task.WaitAsync(timeout, TimeProvider.System)
+        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+
+    private async Task ReadToEndAsync(IHandleEventListener remoting)
+    {
+        var reading = Task.Factory.StartNew(
+            () => Read(remoting), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await WaitAsync(Task.WhenAny(reading, _closing.Task), Timeout.InfiniteTimeSpan);
+        await WaitAsync(reading, CloseTimeout);
+        // This ends the reader if the other end hasn't closed.
+        await connection.Socket.DisposeAsync();
+        await WaitAsync(reading, Timeout.InfiniteTimeSpan);
+        if (reading.Exception?.InnerException is { } failure) log.ConnectionEnded(connection.Socket.Other, failure.Message);
+        remoting.Notify(new Disassociated(reading.IsCompletedSuccessfully ? await reading : DisassociateInfo.Unknown));
+    }
 
     private DisassociateInfo Read(IHandleEventListener remoting)
     {

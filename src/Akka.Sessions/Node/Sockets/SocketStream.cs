@@ -64,7 +64,7 @@ internal sealed class SocketStream : NetworkStream
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         buffer.IsEmpty ? new(0) : PollAsync(buffer, least: 1, SocketFlags.None, cancellationToken);
 
-    /// <summary>Fills the buffer with the next bytes, and leaves them unread. Returns false if the caller has hung up without a byte.</summary>
+    /// <summary>Fills the buffer with the next bytes, and leaves them unread. Returns false if the stream has ended.</summary>
     public async ValueTask<bool> PeekAsync(Memory<byte> buffer, CancellationToken cancellationToken) =>
         await PollAsync(buffer, buffer.Length, SocketFlags.Peek, cancellationToken) > 0;
 

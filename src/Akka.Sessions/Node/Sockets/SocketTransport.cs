@@ -75,10 +75,12 @@ internal sealed class SocketTransport : Remote.Transport.Transport
             var other = new IPEndPoint(await ResolveAsync(remoteAddress.Host, either.Token), remoteAddress.Port.GetValueOrDefault());
             return Open(await _security.ConnectAsync(() => SocketStream.ConnectAsync(other, either.Token), either.Token), remoteAddress);
         }
-        catch (Exception e) when (e is AuthenticationException or InvalidOperationException or OperationCanceledException || SocketStream.IsEnd(e))
+        catch (Exception e) when (e is AuthenticationException or InvalidOperationException or OperationCanceledException
+            || SocketStream.IsEnd(e))
         {
             // With this type of exception, Akka.Remote tries again later.
-            throw new InvalidAssociationException($"{(timeout.IsCancellationRequested ? "No answer in time from" : e.Message)} {remoteAddress}");
+            var reason = timeout.IsCancellationRequested ? "No answer in time from" : e.Message;
+            throw new InvalidAssociationException($"{reason} {remoteAddress}");
         }
     });
 

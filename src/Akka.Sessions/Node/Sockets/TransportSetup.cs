@@ -61,6 +61,7 @@ internal sealed class TransportSetup(IConnectionSecurity security, ILogger log) 
         if (config.GetStringList(TransportsKey, [Tcp]) is not [Tcp]) return TransportsKey;
         if (config.GetString(ClassKey, ClassName) != ClassName) return ClassKey;
         if (config.GetBoolean($"{Tcp}.enable-backwards-compatibility", false)) return $"{Tcp}.enable-backwards-compatibility";
-        return "big-endian".Equals(config.GetString($"{Tcp}.byte-order", ""), StringComparison.OrdinalIgnoreCase) ? $"{Tcp}.byte-order" : null;
+        const string byteOrderKey = $"{Tcp}.byte-order";
+        return "big-endian".Equals(config.GetString(byteOrderKey, ""), StringComparison.OrdinalIgnoreCase) ? byteOrderKey : null;
     }
 }
