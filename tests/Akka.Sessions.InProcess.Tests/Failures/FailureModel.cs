@@ -128,6 +128,10 @@ internal static class FailureModel
         [
             "MergeLawTests.A_merge_holds_the_highest_stamp_of_both_unless_the_session_ended",
         ],
+        ["Two clusters use one backup cache, such as [blue and green](updating.md#blue-and-green)"] =
+        [
+            "TwoClustersTests.Each_cluster_warns_that_the_other_one_writes_to_its_backup_cache",
+        ],
         ["Two parallel requests of a browser that has no live session both write"] =
         [
             "LateAnswerTests.Two_parallel_first_writes_begin_two_sessions_and_the_browser_keeps_the_one_whose_response_comes_last",
