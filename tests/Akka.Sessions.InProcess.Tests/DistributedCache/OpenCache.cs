@@ -21,7 +21,12 @@ internal sealed class OpenCache : IAsyncDisposable
     public static async Task<OpenCache> StartAsync(int nodes = 1, string hocon = "", ISessionCache? beside = null)
     {
         var clock = new ShiftedTime();
-        return new(await SessionCluster.StartAsync(nodes, hocon, clock, beside), clock);
+        var cluster = await SessionCluster.StartAsync(nodes, hocon, clock, beside);
+        // A node counts as a holder when its note has arrived, and that may be after it is ready.
+        await Eventually.HoldsAsync("all nodes name the same holders", () => cluster.Running.All(node =>
+            node.Sessions.Shared.MemberState is { HasAllCopies: true, Placement: var placement }
+            && cluster.Running.All(other => Enumerable.Range(0, Buckets.Count).Any(bucket => placement.Holds(other.Id, bucket)))));
+        return new(cluster, clock);
     }
 
     /// <summary>Bytes of the entries that a node has.</summary>
