@@ -300,8 +300,9 @@ public sealed class HostedClusterTests
         return host;
     }
 
-    private static Task TwoMembersAsync(params IHost[] hosts) =>
-        Eventually.HoldsAsync("two members", () => hosts.All(host => SessionsOf(host).Status is { IsReady: true, Members.Count: 2 }));
+    private static Task TwoMembersAsync(params IHost[] hosts) => Eventually.HoldsAsync(
+        "two members, whose commits count each other",
+        () => hosts.All(host => SessionsOf(host) is SessionManager { Status: { IsReady: true, Members.Count: 2 }, Current.Shared.Counted: 1 }));
 
     // Nothing is said to anyone, as if the process were killed.
     private static void Kill(IHost host) => ((ExtendedActorSystem)host.Services.GetRequiredService<ActorSystem>()).Abort();
