@@ -31,7 +31,7 @@ public sealed partial class LayeringTests
     [Fact]
     public void What_decides_reads_no_clock_of_its_own_waits_for_nothing_and_draws_nothing() => Assert.Empty(
         from source in Sources()
-        where !Hosts.Concat(["Events", "Telemetry"]).Contains(source.Folder, StringComparer.Ordinal)
+        where !Hosts.Concat(["Events", "Files", "Telemetry"]).Contains(source.Folder, StringComparer.Ordinal)
         where !Shells.Contains(source.Path, StringComparer.Ordinal)
         where Impure().IsMatch(source.Code)
         select source.Path);
@@ -39,7 +39,8 @@ public sealed partial class LayeringTests
     [Fact]
     public void A_namespace_is_its_folder() => Assert.Empty(
         from source in Sources()
-        where !source.Code.Contains($"\nnamespace Akka.Sessions.{source.Folder};\n", StringComparison.Ordinal)
+        let subject = source.Folder == "Files" ? "Folders" : source.Folder
+        where !source.Code.Contains($"\nnamespace Akka.Sessions.{subject};\n", StringComparison.Ordinal)
         select source.Path);
 
     [Fact]

@@ -1,0 +1,95 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace Akka.Sessions.Folders;
+
+/// <summary>What differs between operating systems when files are created and written.</summary>
+internal static class Disk
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    // Values of errno. On Unix, .NET also puts them into the HResult of an IOException.
+    private const int Interrupted = 4;
+    private const int NotSupported = 22;
+    private const int NoSpace = 28;
+
+    private static int QuotaExceeded => OperatingSystem.IsLinux() ? 122 : 69;
+
+    private static int WouldBlock => OperatingSystem.IsLinux() ? 11 : 35;
+
+    public static bool IsFull(IOException failure) => OperatingSystem.IsWindows()
+        ? (uint)failure.HResult is 0x80070027 or 0x80070070 or 0x8007050F
+        : failure.HResult == NoSpace || failure.HResult == QuotaExceeded;
+
+    public static bool IsLocked(IOException failure) =>
+        OperatingSystem.IsWindows() ? (uint)failure.HResult is 0x80070020 or 0x80070021 : failure.HResult == WouldBlock;
+
+    /// <summary>Creates a folder that only this user can open. A folder that exists stays as it is.</summary>
+    public static void CreateFolder(string path)
+    {
+        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(path);
+        else Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+    }
+
+    /// <summary>Opens and locks a file. If the file is new, only this user can read it.</summary>
+    public static FileStream OpenPrivate(string path, FileMode mode)
+    {
+        var options = new FileStreamOptions { Mode = mode, Access = FileAccess.ReadWrite, Share = FileShare.None, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = OwnerOnly;
+        return new(path, options);
+    }
+
+    public static void Write(SafeFileHandle file, ReadOnlySpan<byte> bytes, long position)
+    {
+        try
+        {
+            RandomAccess.Write(file, bytes, position);
+        }
+        catch (ArgumentOutOfRangeException e)
+        {
+            throw new IOException("The file is larger than the file system or a limit of this process allows.", e);
+        }
+    }
+
+    /// <summary>Returns when the disk has everything that was written to the file.</summary>
+    public static void Sync(SafeFileHandle file)
+    {
+        // Not all releases of .NET report a failed fsync.
+        if (OperatingSystem.IsLinux()) SyncOnUnix(file);
+        else RandomAccess.FlushToDisk(file);
+    }
+
+    /// <summary>
+    /// Returns when the disk knows which files the folder has. Windows has no such call, but NTFS keeps such changes in order.
+    /// </summary>
+    public static void SyncFolder(string path)
+    {
+        if (OperatingSystem.IsWindows()) return;
+        // .NET refuses to open a folder.
+        var descriptor = Open(Encoding.UTF8.GetBytes(path + '\0'), flags: 0);
+        if (descriptor < 0) throw Failure($"{path} can't be opened");
+        using var folder = new SafeFileHandle(descriptor, ownsHandle: true);
+        SyncOnUnix(folder);
+    }
+
+    private static void SyncOnUnix(SafeFileHandle file)
+    {
+        while (Fsync(file) < 0 && Marshal.GetLastPInvokeError() is not NotSupported and var error)
+        {
+            if (error != Interrupted) throw Failure("The disk has not confirmed a write");
+        }
+    }
+
+    private static IOException Failure(string what)
+    {
+        var error = Marshal.GetLastPInvokeError();
+        return new($"{what}: {Marshal.GetPInvokeErrorMessage(error)}.", error);
+    }
+
+    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
+    private static extern int Open(byte[] path, int flags);
+
+    [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static extern int Fsync(SafeFileHandle file);
+}

@@ -1,0 +1,67 @@
+namespace Akka.Sessions.Folders;
+
+/// <summary>What a record contains. The numbers are stored, so they never change.</summary>
+internal enum RecordKind : byte
+{
+    /// <summary>A whole session, or its end.</summary>
+    Session = 1,
+
+    /// <summary>When sessions were last used.</summary>
+    Accesses = 2,
+
+    /// <summary>One of the keys that the nodes share.</summary>
+    Key = 3,
+
+    /// <summary>When this node last knew everything that the others knew.</summary>
+    Contact = 4,
+}
+
+/// <summary>The first place in a folder at which something is missing that the disk once had.</summary>
+/// <param name="File">The path of the file.</param>
+/// <param name="Position">The place in the file, in bytes.</param>
+/// <param name="Cause">What is wrong, as a part of a sentence.</param>
+internal sealed record FolderDamage(string File, long Position, string Cause);
+
+/// <summary>Records in a series of files, of which only the last one grows. Only one thread at a time may use it.</summary>
+/// <remarks>
+/// Whatever writes may throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>. After that, the present file takes no
+/// more records, and a further file counts as damage until the earlier ones are deleted.
+/// </remarks>
+internal interface IRecordLog
+{
+    /// <summary>
+    /// The bytes of the file that is being written, including those that are not flushed. It is zero without such a file.
+    /// </summary>
+    long Length { get; }
+
+    /// <summary>
+    /// Reads the records of all files, the oldest first, and changes nothing. If there is no damage, it passes on every record that was
+    /// flushed, and perhaps the next ones. After damage it goes on with the records that it can still find.
+    /// </summary>
+    /// <param name="take">Gets each record, also of unknown kinds. The memory is only valid during the call.</param>
+    /// <returns>The first damage, or null if the files are sound. An end that a crash has torn is no damage.</returns>
+    /// <exception cref="SessionSettingsException">A file has another secret or a later format, or can't be read.</exception>
+    FolderDamage? Read(Action<RecordKind, ReadOnlyMemory<byte>> take);
+
+    /// <summary>Flushes and closes the present file, and starts the next one. Call it before the first <see cref="Append"/>.</summary>
+    void BeginFile();
+
+    /// <summary>Adds a record to the present file. It may stay in memory until <see cref="Flush"/>.</summary>
+    void Append(RecordKind kind, ReadOnlySpan<byte> content);
+
+    /// <summary>Returns when the disk has all records.</summary>
+    void Flush();
+
+    /// <summary>Flushes the present file, and deletes all others. After a crash, either all of them are read, or none.</summary>
+    void DeleteEarlierFiles();
+
+    /// <summary>
+    /// Deletes all files, also the present one. It works on a full disk. What a crash leaves of the files counts as damage.
+    /// </summary>
+    void DeleteAllFiles();
+
+    /// <summary>
+    /// Renames all files to <c>*.damaged</c>, so that they are kept but never read. They replace earlier files of that kind.
+    /// </summary>
+    void SetAside();
+}
