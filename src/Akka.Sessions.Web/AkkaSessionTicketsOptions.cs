@@ -44,5 +44,15 @@ public sealed class AkkaSessionTicketsOptions
     /// </summary>
     public Func<ClaimsPrincipal, string?> PrincipalName { get; set; } = static principal => principal.Identity?.Name;
 
+    /// <summary>
+    /// Whether users stay signed in whose cookie contains its whole ticket, as it does without <c>AddAkkaSessionTickets()</c>. The nodes
+    /// take the ticket when the cookie is renewed. No sign-out ends a copy of such a cookie, so switch this off when these cookies have
+    /// expired. Default: <see langword="false"/>.
+    /// </summary>
+    public bool AcceptWholeTickets { get; set; }
+
+    /// <summary>Servers without the tickets still run, and can read only a cookie that contains its ticket.</summary>
+    internal bool SendsWholeTickets { get; set; }
+
     internal string? NameOf(ClaimsPrincipal principal) => PrincipalName(principal) is { Length: > 0 } name ? name : null;
 }

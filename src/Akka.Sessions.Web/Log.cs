@@ -91,8 +91,7 @@ internal static partial class Log
     public static partial void SessionUnreached(this ILogger log, FormerSession former);
 
     [LoggerMessage(4019, LogLevel.Warning,
-        "app.UseAkkaSessions() does not read what AddSession(…) sets: {Options}. Set it in AddAkkaSessions(sessions => …) instead, "
-        + "and remove AddSession")]
+        "app.UseAkkaSessions() does not read what AddSession(…) sets: {Options}. Set it in AddAkkaSessions(sessions => …)")]
     public static partial void SessionOptionsUnread(this ILogger log, string options);
 
     [LoggerMessage(4020, LogLevel.Warning,

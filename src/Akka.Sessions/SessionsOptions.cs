@@ -44,6 +44,9 @@ public class SessionsOptions
     /// <summary>The name of this node for sticky load balancers, which only a web application has.</summary>
     internal virtual string? NodeRoute => null;
 
+    /// <inheritdoc cref="SessionSettings.LeastEndRetention"/>
+    internal TimeSpan LeastEndRetention { get; set; }
+
     /// <summary>
     /// The path of a HOCON file, relative to the content root, of at most 262,144 characters. Files that it includes must be beside it.
     /// <c>${?NAME}</c> stands for another key of the file, or for an environment variable. If that is missing or empty, the value before it

@@ -49,19 +49,21 @@ internal static class ServerApplication
         builder.WebHost.UseUrls(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}"));
         builder.Logging.SetMinimumLevel(LogLevel.Error);
         if (kind is SessionKind.Memory) builder.Services.AddDistributedMemoryCache().AddSession();
-        if (kind is SessionKind.Redis)
+        if (kind is SessionKind.Redis or SessionKind.Moving)
         {
-            builder.Services
-                .AddStackExchangeRedisCache(redis => redis.Configuration = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{seed}"))
-                .AddSession();
+            var address = kind is SessionKind.Moving
+                ? builder.Configuration["Redis"]
+                : string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{seed}");
+            builder.Services.AddStackExchangeRedisCache(redis => redis.Configuration = address).AddSession();
         }
 
+        if (kind is SessionKind.Moving) builder.Services.MoveAkkaSessionsFromCache();
         if (kind.IsReplicated())
         {
             builder.Services.AddAkkaSessions(sessions =>
             {
                 sessions.Hocon = kind is SessionKind.Guarded ? hocon + Guard : hocon;
-                sessions.CommitLevel = kind is SessionKind.ReplicatedToOne or SessionKind.Guarded ? CommitLevel.One : CommitLevel.None;
+                sessions.CommitLevel = kind is SessionKind.Replicated or SessionKind.Kept ? CommitLevel.None : CommitLevel.One;
             });
         }
 

@@ -17,6 +17,7 @@ internal sealed class Servers(
 
     private readonly List<Process> _processes = [];
     private readonly List<HttpClient> _clients = [];
+    private readonly Dictionary<string, string> _environment = new(environment ?? [], StringComparer.Ordinal);
     private Process? _redis;
     private int _seed;
 
@@ -50,7 +51,7 @@ internal sealed class Servers(
         var servers = new Servers(kind, bytes, build, folder, hocon, environment);
         try
         {
-            if (kind is SessionKind.Redis) servers.StartRedis();
+            if (kind is SessionKind.Redis or SessionKind.Moving) servers.StartRedis();
             for (var left = count ?? (kind.IsClustered() ? 2 : 1); left > 0; left--) await servers.AddAsync(cancellationToken);
             return servers;
         }
@@ -68,7 +69,7 @@ internal sealed class Servers(
         if (_seed == 0) _seed = ports[1];
         Ports.Add(ports[0]);
         var arguments = new ServerArguments(kind, ports[0], ports[1], _seed, bytes, folder, hocon);
-        _processes.Add(ChildProcess.Start("server", arguments.Words(), build: build, environment: environment));
+        _processes.Add(ChildProcess.Start("server", arguments.Words(), build: build, environment: _environment));
         _clients.Add(new() { BaseAddress = new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{ports[0]}")), Timeout = Timeout.InfiniteTimeSpan });
         var members = kind.IsClustered() ? Count : 1;
         await WaitAsync(Count - 1, "/members", answer => answer == members, cancellationToken);
@@ -125,7 +126,9 @@ internal sealed class Servers(
 
     private void StartRedis()
     {
-        _seed = FreePorts.FindOne();
-        _redis = RedisProcess.Start(_seed);
+        var port = FreePorts.FindOne();
+        _redis = RedisProcess.Start(port);
+        if (kind is SessionKind.Redis) _seed = port;
+        else _environment["Redis"] = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{port}");
     }
 }

@@ -25,12 +25,15 @@ internal enum SessionKind
 
     /// <summary>None, but a member of an Akka.NET cluster as it is by default.</summary>
     Cluster,
+
+    /// <summary>Ours on two nodes at level <c>one</c>, while the sessions move in from a Redis.</summary>
+    Moving,
 }
 
 internal static class SessionKinds
 {
     internal static bool IsReplicated(this SessionKind kind) =>
-        kind is SessionKind.Replicated or SessionKind.ReplicatedToOne or SessionKind.Guarded or SessionKind.Kept;
+        kind is SessionKind.Replicated or SessionKind.ReplicatedToOne or SessionKind.Guarded or SessionKind.Kept or SessionKind.Moving;
 
     internal static bool IsClustered(this SessionKind kind) => kind.IsReplicated() || kind is SessionKind.Cluster;
 }

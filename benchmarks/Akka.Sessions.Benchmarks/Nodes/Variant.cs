@@ -6,8 +6,9 @@ namespace Akka.Sessions.Benchmarks.Nodes;
 /// <summary>Starts the servers that a word of <c>--with</c> describes: <c>KIND[@BUILD][+SETTING=VALUE]…</c>.</summary>
 internal static class Variant
 {
-    internal const string Help = "What to compare; the first is the baseline. Each is bare, memory, redis, tomcat, cluster, none, one or "
-        + "secret. Append @COMMIT or @PATH for another build, +akka.KEY=VALUE for HOCON, and +NAME=VALUE for an environment variable.";
+    internal const string Help = "What to compare; the first is the baseline. Each is bare, memory, redis, tomcat, cluster, none, one, "
+        + "secret or moving. Append @COMMIT or @PATH for another build, +akka.KEY=VALUE for HOCON, and +NAME=VALUE for an environment "
+        + "variable.";
 
     /// <summary>Returns the servers by their variant. Leaves out Redis and Tomcat if they aren't installed.</summary>
     internal static async Task<Contenders> StartAllAsync(
@@ -52,6 +53,7 @@ internal static class Variant
         "bare" => SessionKind.None,
         "memory" => SessionKind.Memory,
         "redis" => SessionKind.Redis,
+        "moving" => SessionKind.Moving,
         "cluster" => SessionKind.Cluster,
         "none" => SessionKind.Replicated,
         "one" or "secret" => SessionKind.ReplicatedToOne,
@@ -60,7 +62,7 @@ internal static class Variant
 
     private static string? MissingPackage(string variant) => variant.Split('@', '+')[0] switch
     {
-        "redis" when !RedisProcess.IsInstalled => "redis-server",
+        "redis" or "moving" when !RedisProcess.IsInstalled => "redis-server",
         "tomcat" when !TomcatServers.IsInstalled => "tomcat10-common",
         _ => null,
     };

@@ -7,6 +7,9 @@ namespace Akka.Sessions.Web.Binding;
 /// <param name="State">What the response may do with the cookie.</param>
 internal readonly record struct CarriedCookie(SessionId? Id, string? Route, FormerSession Former, CookieState State = CookieState.Dead)
 {
+    /// <summary>The browser doesn't have this id yet. It follows from the cookie of another store.</summary>
+    public bool IsImplied { get; init; }
+
     /// <summary>Of several cookies, the one with the highest weight counts.</summary>
     public int Weight => Former switch
     {

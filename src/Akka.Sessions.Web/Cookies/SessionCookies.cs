@@ -86,10 +86,11 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
         if (underWay?.Number > (at < 0 ? 0 : carried!.Tokens[at].Number)) Append(context, $"{name}-{copy}", number, attributes);
     }
 
+    public void Delete(HttpContext context, string name) => Delete(context, name, Attributes(context));
+
     // Browsers prefer Max-Age to Expires, and find a partitioned cookie only by that attribute.
-    public void Delete(HttpContext context, string name)
+    public static void Delete(HttpContext context, string name, CookieOptions attributes)
     {
-        var attributes = Attributes(context);
         attributes.MaxAge = TimeSpan.Zero;
         attributes.Expires = DateTimeOffset.UnixEpoch;
         // Deleting a cookie needs nobody's consent.
@@ -117,7 +118,7 @@ internal sealed class SessionCookies(AkkaSessionsOptions options, IDataProtectio
     }
 
     // A shared cache must not store the response, because it would hand one browser's cookie to the next.
-    private static void Append(HttpContext context, string name, string value, CookieOptions attributes)
+    public static void Append(HttpContext context, string name, string value, CookieOptions attributes)
     {
         var response = context.Response;
         response.Cookies.Append(name, value, attributes);

@@ -30,8 +30,10 @@ public static class AkkaSessionsDataProtectionBuilderExtensions
         builder.Services.TryAddSingleton<SharedKeyRepository>();
         SharedKeyRingProvider.Register(builder.Services);
         KeyRingLoader.Register(builder.Services);
-        builder.Services.AddOptions<KeyManagementOptions>()
-            .Configure<SharedKeyRepository>(static (options, repository) => options.XmlRepository = repository);
+        builder.Services.AddOptions<KeyManagementOptions>().Configure<SharedKeyRepository>(static (options, repository) =>
+        {
+            if (options.XmlRepository != repository) (repository.Replaced, options.XmlRepository) = (options.XmlRepository, repository);
+        });
         builder.Services.Replace(ServiceDescriptor.Singleton(KeysToCompare));
         return builder;
     }

@@ -10,12 +10,15 @@ namespace Akka.Sessions.Web.Keys;
 /// Stores Data Protection's keys in the ring that all nodes of the cluster share. Data Protection only has synchronous repositories, so the
 /// thread waits here, but only for the first key and for the other nodes when one is added.
 /// </summary>
-internal sealed class SharedKeyRepository(
+internal class SharedKeyRepository(
     SharedKeyRing ring, IHostApplicationLifetime lifetime, ILogger<SharedKeyRepository> log) : IXmlRepository
 {
     private volatile bool _wasEmpty;
 
-    public IReadOnlyCollection<XElement> GetAllElements()
+    /// <summary>The repository that the application had set before this one, if any.</summary>
+    public IXmlRepository? Replaced { get; set; }
+
+    public virtual IReadOnlyCollection<XElement> GetAllElements()
     {
         var (held, isCertain) = Blocking.Wait(ring.KnownAsync(lifetime.ApplicationStopping).AsTask());
         _wasEmpty = held.Count == 0;
@@ -26,7 +29,7 @@ internal sealed class SharedKeyRepository(
 
     // When two applications make the first key at the same moment, only one is kept. Data Protection reads the ring again after it has made
     // a key, so the other application uses that one too.
-    public void StoreElement(XElement element, string friendlyName)
+    public virtual void StoreElement(XElement element, string friendlyName)
     {
         var isFirst = _wasEmpty && element.Name == "key";
         if (isFirst) log.KeysEndWithCluster();

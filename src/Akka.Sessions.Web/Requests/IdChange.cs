@@ -75,6 +75,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         if (changesId) await ChangeForAsync(user);
         // The session has begun or got its id in this request.
         else if (!isOwner && request.Current is { IsNew: false } session) UserFingerprint.Note(session, user, sessions.Log);
+        else if (request is { IsNew: true, Mirror: { } mirror }) await mirror.SignInAsync();
         // The request may not have reached the middleware.
         await TakeStandInAsync(isOwn: false);
     }
@@ -114,6 +115,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         if (!Binding.HasBoth || request.Next is not { IsEnded: false } standIn || request.Current is not { } former) return;
         if (!isOwn && !StandIn.IsFor(standIn, Binding.Cookie.Id, former)) return;
         if (!await StandIn.MoveAsync(standIn, former, overwrites: isOwn, Commits)) Binding = Binding.StandInKept();
+        await MirroredAsync(former);
     }
 
     // A session in the cookie ".next" may have been planted. So only what this request or this user has written comes along.
@@ -182,6 +184,7 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
                 GoOnWith(await FindOwnAsync(session.Id, user) ?? throw new SessionEndedException(SessionEndReason.Moved));
             Binding = Binding.IdChanged(receipt.IsSatisfied);
             if (!receipt.IsSatisfied) sessions.Log.IdChangeMissed(session.Id.ToString());
+            await MirroredAsync(request.Current!);
             return receipt;
         }
         catch (SessionEndedException ended)
@@ -222,11 +225,17 @@ internal sealed class IdChange(RequestSession request, WebSessions sessions)
         for (var changes = 0; user is not null && id is { } present && changes <= MaxChangesFollowed; changes++)
         {
             var lookup = await FindAsync(present);
-            if (user.Owns(lookup.Session)) return lookup.Session;
+            if (user.Owns(lookup.Session)) return await MirroredAsync(lookup.Session!);
             id = lookup.NewId;
         }
 
         return null;
+    }
+
+    private async ValueTask<IReplicatedSession> MirroredAsync(IReplicatedSession session)
+    {
+        if (request.Mirror is { } mirror) await mirror.UpdateAsync(session);
+        return session;
     }
 
     private void GoOnWith(IReplicatedSession session)

@@ -10,7 +10,7 @@ internal sealed class RequestAttributes(RequestSession request, string? scope) :
 
     public override bool IsAvailable => request.Former != FormerSession.Unanswered;
 
-    public override string Id => request.CurrentOrNew().Id.ToString();
+    public override string Id => ShownId.Of(request.CurrentOrNew());
 
     public override IReplicatedSession? Found => request.Current;
 

@@ -42,6 +42,13 @@ internal sealed class RequestEndpoint(HttpContext context, WebSessions sessions)
         Policy = Policy with { IsExclusive = isExclusive, IsReplicated = isExclusive || Policy.IsReplicated };
     }
 
+    public CommitLevel? LevelOf(CommitLevel? asked)
+    {
+        if (!Policy.IsExclusive) return asked;
+        // The next exclusive request waits for this commit, and finds it with any majority that is left.
+        return (asked ?? sessions.Options.CommitLevel) is CommitLevel.All ? CommitLevel.All : CommitLevel.Majority;
+    }
+
     /// <summary>Called where the endpoint begins to use the session.</summary>
     /// <exception cref="InvalidOperationException">The endpoint relies on being served alone, but was chosen too late for that.</exception>
     public void ThrowIfNotExclusive()

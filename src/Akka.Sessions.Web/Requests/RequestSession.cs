@@ -29,13 +29,14 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         (_context, _sessions) = (context, sessions);
         _endpoint = new(context, sessions);
         Carried = sessions.Cookies.Read(context);
-        Binding = Carried.Initial;
+        Mirror = sessions.Mirror?.ForRequest(context, this, sessions);
+        Binding = Mirror?.Complete(Carried.Initial) ?? Carried.Initial;
         Commits = new(sessions);
         Values = sessions.NewValues();
         _current = new(Values, isRunning: false);
         Session = new RequestAttributes(this, scope: null);
         ChooseEndpoint();
-        if (Carried.RefusedLength is { } length) sessions.CookieRefused(length, Former);
+        if (Carried.RefusedLength is { } length) sessions.CookieRefused(length, Carried.Initial.Chosen.Former);
     }
 
     public ISession Session
@@ -62,6 +63,8 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     public RequestCommits Commits { get; }
 
     public RequestCookies Carried { get; }
+
+    public IRequestMirror? Mirror { get; }
 
     public SessionBinding Binding { get; set; }
 
@@ -200,11 +203,9 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
     public async ValueTask CommitChangesAsync(CancellationToken cancellationToken = default)
     {
         WriteValues();
-        if (!_endpoint.MayHaveWritten || Current is not { HasChanges: true } session) return;
-        // Middleware may set the same value at each request, and its token would keep every response out of caches. With other methods
-        // an equal value is the user's choice, and must win over an earlier concurrent write.
-        if (!_isClosed && _context.Request.Method is "GET" or "HEAD") session.DropUnchanged();
-        if (!session.HasChanges || !MayBeKept(session)) return;
+        var session = SessionToCommit();
+        if (Mirror is not null) await Mirror.SaveAsync(hasChanges: session is not null);
+        if (session is null) return;
         if (_endpoint.Policy is { IsReplicated: false, IsReadOnly: false } && session.TryDefer()) return;
         if (await Commits.TryCommitAsync(session, LevelOf(CommitLevel), cancellationToken) is { } over) Lose(over);
     }
@@ -241,6 +242,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         {
             if (!MayBeKept(session)) return RequestCommits.Nothing(level) with { IsSatisfied = false };
             Values.WriteChanged();
+            if (Mirror is not null) await Mirror.SaveAsync(session.HasChanges);
             return await Commits.CommitAsync(session, level, cancellationToken);
         }
         catch (Exception over) when (over is SessionEndedException or TooManySessionsException)
@@ -257,14 +259,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         IdChange.InvalidateAsync(cancellationToken);
 
     /// <summary>Returns the level of a commit for a caller who asks for <paramref name="asked"/>.</summary>
-    public CommitLevel? LevelOf(CommitLevel? asked)
-    {
-        if (!_endpoint.Policy.IsExclusive) return asked;
-        // The next exclusive request waits for this commit, and finds it with any majority that is left.
-        return (asked ?? _sessions.Options.CommitLevel) is Akka.Sessions.CommitLevel.All
-            ? Akka.Sessions.CommitLevel.All
-            : Akka.Sessions.CommitLevel.Majority;
-    }
+    public CommitLevel? LevelOf(CommitLevel? asked) => _endpoint.LevelOf(asked);
 
     public void ThrowIfStarted(string message)
     {
@@ -275,6 +270,15 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
 
     private IReplicatedSession? ForChanging(string what, bool isSame) =>
         !IsReadOnly ? ForWriting() : isSame ? null : throw ReadOnlyGuard.Refusal($"{what} was not set");
+
+    private IReplicatedSession? SessionToCommit()
+    {
+        if (!_endpoint.MayHaveWritten || Current is not { HasChanges: true } session) return null;
+        // Middleware may set the same value at each request, and its token would keep every response out of caches. With other methods
+        // an equal value is the user's choice, and must win over an earlier concurrent write.
+        if (!_isClosed && _context.Request.Method is "GET" or "HEAD") session.DropUnchanged();
+        return session.HasChanges && MayBeKept(session) ? session : null;
+    }
 
     // A new session is kept only if the browser gets its cookie. A stand-in records the session or the user that it belongs to.
     private bool MayBeKept(IReplicatedSession session)

@@ -20,6 +20,7 @@ internal readonly struct ResponseCookieWriter(HttpContext context, WebSessions s
         if (plan.Cookie is CookieAction.Delete) sessions.Cookies.Delete(context, next: false);
         if (plan.Next is CookieAction.Delete) sessions.Cookies.Delete(context, next: true);
         if (plan.Mark is not CookieAction.Leave) sessions.Cookies.SetMark(context, plan.Mark is CookieAction.Hold);
+        request.Mirror?.WriteCookie(id, plan);
         if (id is not { } present) return;
         WriteId(present, request.Binding, plan, isConfirmed);
         if (lastCommit is { Token: { } token } and not { Missing.Count: 0, MayGuestsLack: false })
@@ -33,7 +34,8 @@ internal readonly struct ResponseCookieWriter(HttpContext context, WebSessions s
         // With copies, the next request is served best where the session is. If others may lack its last changes, that is here.
         var route = (isConfirmed && sessions.Options.Route is not null ? sessions.Holders?.Elsewhere(id, chosen.Route) : null)
             ?? RouteAfter(isKnown ? chosen.Route : null);
-        var sendsCookie = plan.Cookie is CookieAction.Hold && (binding.Cookie.Id, binding.Cookie.Route) != (id, route);
+        var sendsCookie = plan.Cookie is CookieAction.Hold
+            && (binding.Cookie.IsImplied || (binding.Cookie.Id, binding.Cookie.Route) != (id, route));
         var sendsNext = plan.Next is CookieAction.Hold && (binding.Next.Id, binding.Next.Route) != (id, route);
         if (!(sendsCookie || sendsNext) || (isKnown && !sessions.Cookies.MayBeSent(context))) return;
         if (sendsCookie) sessions.Cookies.Send(context, id, route, asNext: false);

@@ -24,7 +24,7 @@ internal readonly struct SessionSearch(RequestSession request, WebSessions sessi
     /// <summary>The id for an exclusive request to wait for. Which of several sessions lives is only known after a lookup.</summary>
     public async ValueTask<SessionId> ChooseAsync(CancellationToken cancellationToken)
     {
-        if (request.Carried.NamesSeveral && request.Current is null) await RunAsync(cancellationToken);
+        if ((request.Carried.NamesSeveral || request.Mirror is not null) && request.Current is null) await RunAsync(cancellationToken);
         return request.Id ?? request.Binding.Chosen.Id!.Value;
     }
 
@@ -57,6 +57,7 @@ internal readonly struct SessionSearch(RequestSession request, WebSessions sessi
         (request.Binding, request.Next) = (request.Binding.Found(cookie, next), beside.Session);
         request.Current = lookup.Session ?? beside.Session;
         request.LacksOwnWrites = (lookup.Session is null ? beside : lookup) is { Session: not null, IsBehindTokens: true };
+        if (request.Mirror is { } mirror) await mirror.FindAsync(cancellationToken);
         if (request.Former is FormerSession.Unanswered) sessions.Log.LookupUnanswered();
     }
 }

@@ -22,7 +22,8 @@ internal sealed class WebSessions(
     ILogger<WebSessions> log,
     LogThrottle repeated,
     IDataProtectionProvider? protection = null,
-    IHolderRoutes? holders = null)
+    IHolderRoutes? holders = null,
+    ISessionMirror? mirror = null)
 {
     private readonly PathPatterns _readOnly = new(options.Value.ReadOnlyPaths);
     private readonly PathPatterns _unreplicated = new(options.Value.UnreplicatedPaths);
@@ -34,6 +35,8 @@ internal sealed class WebSessions(
 
     /// <summary>Tells where a session is; <see langword="null"/> with a session manager of the application's own.</summary>
     public IHolderRoutes? Holders => holders;
+
+    public ISessionMirror? Mirror => mirror;
 
     public SessionCookies Cookies { get; } = new(options.Value, protection, clock);
 

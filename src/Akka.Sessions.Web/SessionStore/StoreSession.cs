@@ -20,13 +20,14 @@ internal sealed class StoreSession(
     private readonly RequestCommits _commits = new(sessions);
     // Only the commit shows that the request is over. If an application commits by itself and goes on, its later uses count as accesses.
     private readonly SessionInUse _current = new(values, isRunning: true);
+    private readonly IKeyMirror? _mirror = sessions.Mirror?.ForKey(key.Value, isNewKey, sessions);
     private volatile bool _isLookedUp = isNewKey;
     private bool _isUncertain;
     private int _generation;
 
     public override bool IsAvailable => Found is not null || !_isUncertain;
 
-    public override string Id => (Found?.Id ?? key.IdOf(_generation)).ToString();
+    public override string Id => Found is { } session ? ShownId.Of(session) : key.IdOf(_generation).ToString();
 
     /// <summary>Blocks the thread if <see cref="LoadAsync"/> was not called and the session is not on this node.</summary>
     public override IReplicatedSession? Found
@@ -60,7 +61,7 @@ internal sealed class StoreSession(
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var searches = new Task<SessionLookup>?[StoreSessionKey.Generations];
         await SearchAsync(searches, linked.Token);
-        Take(searches);
+        await TakeAsync(searches);
         if (_isUncertain)
         {
             throw new TimeoutException(
@@ -81,6 +82,7 @@ internal sealed class StoreSession(
         try
         {
             _commits.WriteValues(session, Values);
+            if (session.HasChanges && _mirror is not null) await _mirror.SaveAsync(session);
             if (session.HasChanges && await _commits.TryCommitAsync(session, level: null, cancellationToken) is not null)
                 _current.Session = null;
         }
@@ -110,7 +112,7 @@ internal sealed class StoreSession(
         var searches = new Task<SessionLookup>?[StoreSessionKey.Generations];
         var search = SearchAsync(searches, CancellationToken.None);
         await search.WaitAsync(timeouts.Network, timeouts.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Take(searches);
+        await TakeAsync(searches);
         if (_isUncertain) sessions.Log.LookupUnanswered();
     }
 
@@ -133,12 +135,15 @@ internal sealed class StoreSession(
         }
     }
 
-    private void Take(Task<SessionLookup>?[] searches)
+    private async ValueTask TakeAsync(Task<SessionLookup>?[] searches)
     {
         var lookups = Array.ConvertAll(searches, search => search is { IsCompletedSuccessfully: true } ? search.Result : default);
-        var found = _current.SetIfNone(Array.Find(lookups, lookup => lookup.Session is not null).Session);
-        _isUncertain = found is null && Array.Exists(lookups, lookup => !lookup.IsCertain);
         var ended = lookups.TakeWhile(lookup => lookup.EndReason is not null).Count();
+        var result = _mirror is null
+            ? Array.Find(lookups, lookup => lookup.Session is not null) with { IsCertain = true }
+            : await _mirror.FindAsync(lookups, ended < lookups.Length ? key.IdOf(ended) : null);
+        var found = _current.SetIfNone(result.Session);
+        _isUncertain = found is null && (!result.IsCertain || Array.Exists(lookups, lookup => !lookup.IsCertain));
         // The next request may find the session. A new one under the same id would hide what the cache has of it.
         _generation = ended < StoreSessionKey.Generations - 1 && !lookups[ended].IsCertain ? ended + 1 : ended;
         _isLookedUp = true;

@@ -12,11 +12,12 @@ internal static class UnreadSessionOptions
     public static void WarnIfSet(IServiceProvider services)
     {
         var sessions = services.GetRequiredService<WebSessions>();
-        var unread = string.Join(", ", Unread(services.GetRequiredService<IOptions<SessionOptions>>().Value, sessions.Options));
+        var set = services.GetRequiredService<IOptions<SessionOptions>>().Value;
+        var unread = string.Join(", ", Unread(set, sessions.Options, isMirrored: sessions.Mirror is not null));
         if (unread.Length > 0) sessions.Log.SessionOptionsUnread(unread);
     }
 
-    private static IEnumerable<string> Unread(SessionOptions set, AkkaSessionsOptions read)
+    private static IEnumerable<string> Unread(SessionOptions set, AkkaSessionsOptions read, bool isMirrored)
     {
         var usual = new SessionOptions();
         return
@@ -33,6 +34,8 @@ internal static class UnreadSessionOptions
                 ("Cookie.IsEssential", set.Cookie.IsEssential, usual.Cookie.IsEssential, read.Cookie.IsEssential),
             }
             where !Equals(option.Set, option.Usual) && !Equals(option.Set, option.Read)
+            // A mirror has a cookie of its own, and compares the timeouts itself.
+            where !isMirrored || option.Name is not ("Cookie.Name" or nameof(set.IdleTimeout))
             select $"{option.Name} = {option.Set}";
     }
 }

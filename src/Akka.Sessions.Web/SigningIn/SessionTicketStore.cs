@@ -30,6 +30,7 @@ internal sealed class SessionTicketStore(
     {
         var tickets = TicketRequestState.Of(httpContext);
         var former = tickets.CarriedFor(ticket.AuthenticationScheme)?.Id;
+        if (options.Value.SendsWholeTickets && former is null) return tickets.NoteWhole(ticket);
         var id = await Stored.AddAsync(ticket, former, cancellationToken);
         GiveUpAtResponse(httpContext, former, id, TicketStep.Replace);
         tickets[id].Times = TicketTimes.Of(ticket.Properties);
@@ -45,6 +46,7 @@ internal sealed class SessionTicketStore(
     public async Task<AuthenticationTicket?> RetrieveAsync(string key, HttpContext httpContext, CancellationToken cancellationToken)
     {
         var noted = TicketRequestState.Of(httpContext)[key];
+        if (noted.Whole is not null) return noted.Whole;
         if (await ReadAsync(key, noted, cancellationToken) is not { } ticket) return null;
         if (TicketTimes.Of(ticket.Properties) is not { } stored) return ticket;
         var now = clock.GetUtcNow();
@@ -71,6 +73,8 @@ internal sealed class SessionTicketStore(
     public async Task RenewAsync(string key, AuthenticationTicket ticket, HttpContext httpContext, CancellationToken cancellationToken)
     {
         var (noted, cause) = (TicketRequestState.Of(httpContext)[key], SessionAuthenticationService.Cause);
+        noted.Whole = options.Value.SendsWholeTickets && noted.Id is null ? ticket : null;
+        if (noted.Whole is not null) return;
         var former = await Stored.FindAsync(noted.Id, cancellationToken);
         // If the application's own authentication service hides sign-ins from us, other claims may mean one.
         if (!marker.SeesSignIns && former is not null && TicketContent.Read(former)?.Principal.HasSameClaimsAs(ticket.Principal) != true)
@@ -105,6 +109,7 @@ internal sealed class SessionTicketStore(
     public async Task RemoveAsync(string key, HttpContext httpContext, CancellationToken cancellationToken)
     {
         var noted = TicketRequestState.Of(httpContext)[key];
+        noted.Whole = null;
         var isSignOut = SessionAuthenticationService.Cause is TicketCause.SignOut;
         var session = isSignOut ? await Stored.FindAsync(noted.Id, cancellationToken) : null;
         (noted.End, noted.Id) = (await Stored.EndAsync(noted.Id, cancellationToken), null);

@@ -9,7 +9,8 @@ namespace Akka.Sessions.Web.SigningIn;
 /// replaced the id, and the times of the ticket. If a browser missed the response that renewed its cookie, it brings the former times, and
 /// gets another cookie.
 /// </summary>
-internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket> inner, string scheme, IHttpContextAccessor request)
+internal sealed class TicketCookieFormat(
+    ISecureDataFormat<AuthenticationTicket> inner, string scheme, IHttpContextAccessor request, bool acceptsWhole)
     : ISecureDataFormat<AuthenticationTicket>
 {
     // A constant of CookieAuthenticationHandler since its first release; cookies of all releases carry it.
@@ -28,7 +29,8 @@ internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket>
     private AuthenticationTicket? Completed(AuthenticationTicket data)
     {
         if (request.HttpContext is not { } context || data.Principal.FindFirst(IdClaim) is not { } claim) return data;
-        if (TicketRequestState.Of(context)[claim.Value] is not { IsRefused: false, Id: { } id } noted) return null;
+        var noted = TicketRequestState.Of(context)[claim.Value];
+        if (noted is not { IsRefused: false, Id: { } id }) return noted.Whole;
         var identity = new ClaimsIdentity([new(IdClaim, id, ClaimValueTypes.String, claim.Issuer)], claim.Subject?.AuthenticationType);
         var properties = data.Properties.Clone();
         noted.Times?.WriteTo(properties);
@@ -37,8 +39,11 @@ internal sealed class TicketCookieFormat(ISecureDataFormat<AuthenticationTicket>
 
     private AuthenticationTicket? Noted(AuthenticationTicket? data)
     {
-        if (request.HttpContext is not { } context || data?.Principal.FindFirst(IdClaim) is not { } claim) return data;
-        var noted = TicketRequestState.Of(context)[claim.Value];
+        if (request.HttpContext is not { } context || data is null) return data;
+        var tickets = TicketRequestState.Of(context);
+        if (data.Principal.FindFirst(IdClaim) is not { } claim)
+            return acceptsWhole ? new(new(new ClaimsIdentity([new(IdClaim, tickets.NoteWhole(data))])), data.AuthenticationScheme) : data;
+        var noted = tickets[claim.Value];
         (noted.Scheme, noted.Times) = (scheme, TicketTimes.Of(data.Properties));
         return data;
     }

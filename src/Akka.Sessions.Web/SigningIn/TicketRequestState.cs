@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Sessions.Web.SigningIn;
@@ -20,6 +21,14 @@ internal sealed class TicketRequestState
         return tickets;
     }
 
+    /// <summary>Returns an id for a ticket that stays in its cookie. The id is only valid in this request.</summary>
+    public string NoteWhole(AuthenticationTicket ticket)
+    {
+        var id = $"whole {_tickets.Count}";
+        _tickets[id] = new() { Whole = ticket };
+        return id;
+    }
+
     /// <summary>Returns the ticket that the browser's cookie of a scheme names, whether it was found or not.</summary>
     public TicketState? CarriedFor(string? scheme) => scheme is null ? null : _tickets.Values.FirstOrDefault(t => t.Scheme == scheme);
 }
@@ -28,6 +37,9 @@ internal sealed class TicketState
 {
     /// <summary>The id of the ticket, or of the one that has replaced it; <see langword="null"/> if this request has ended it.</summary>
     public string? Id { get; set; }
+
+    /// <summary>The ticket itself, if it is in the cookie and has no id.</summary>
+    public AuthenticationTicket? Whole { get; set; }
 
     /// <summary>The scheme in whose cookie the id came.</summary>
     public string? Scheme { get; set; }

@@ -22,7 +22,7 @@ internal sealed class TicketStoreSetup(
         // Lets the framework set its defaults first, in case it has not done so yet.
         new PostConfigureCookieAuthenticationOptions(protection).PostConfigure(name, options);
         options.SessionStore = store;
-        options.TicketDataFormat = new TicketCookieFormat(options.TicketDataFormat, name, request);
+        options.TicketDataFormat = new TicketCookieFormat(options.TicketDataFormat, name, request, tickets.Value.AcceptWholeTickets);
         options.CookieManager = new TicketCookies(options.CookieManager);
     }
 

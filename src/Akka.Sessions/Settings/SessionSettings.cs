@@ -45,6 +45,9 @@ internal sealed record SessionSettings(SettingsReader Hocon)
     /// <summary>The name of this node for sticky load balancers, if it has one.</summary>
     public string? Route { get; init; }
 
+    /// <summary>This node remembers ends at least so long, because a store outside the cluster could bring the session back.</summary>
+    public TimeSpan LeastEndRetention { get; init; }
+
     public string Role { get; } = Hocon.Text("role");
 
     /// <summary>On how many members each session is; <see cref="AllCopies"/> for all of them.</summary>

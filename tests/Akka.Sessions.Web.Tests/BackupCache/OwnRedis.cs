@@ -15,7 +15,7 @@ internal sealed class OwnRedis : IAsyncDisposable
 
     private OwnRedis() => _server = Start();
 
-    private string Address => $"127.0.0.1:{_port.ToString(CultureInfo.InvariantCulture)}";
+    public string Address => $"127.0.0.1:{_port.ToString(CultureInfo.InvariantCulture)}";
 
     public static async Task<OwnRedis> StartAsync()
     {

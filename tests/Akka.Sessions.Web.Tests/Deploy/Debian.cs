@@ -3,11 +3,14 @@ namespace Akka.Sessions.Web.Tests.Deploy;
 /// <summary>Finds the programs that some tests need. <c>.ci/run</c> installs their Debian packages, and no test does.</summary>
 internal static class Debian
 {
+    private const string Postgres = "/usr/lib/postgresql";
+
     // The PATH of a user who is not root lacks the folders in which servers are installed.
     private static readonly string[] Folders =
     [
         "/usr/sbin", "/usr/local/sbin", "/usr/bin", "/usr/local/bin",
         .. (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries),
+        .. Directory.Exists(Postgres) ? Directory.GetDirectories(Postgres).Select(version => Path.Combine(version, "bin")) : [],
     ];
 
     public static string? Find(string program) => Folders.Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists);

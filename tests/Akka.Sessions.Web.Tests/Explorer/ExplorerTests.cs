@@ -20,6 +20,13 @@ public sealed class ExplorerTests(ITestOutputHelper output)
         (Start.OnOneNode, [Ann(Act.Write), Ann(Act.SignOut), Mallory(Act.Write)]),
     ];
 
+    private static readonly Request[][] MoveScenarios =
+    [
+        [Ann(Act.Write), Ann(Act.Write), Ann(Act.Read)],
+        [Ann(Act.SignIn), Ann(Act.Write), Mallory(Act.Write)],
+        [Ann(Act.SignOut), Ann(Act.Write), Mallory(Act.Read)],
+    ];
+
     // On another thread, where a request goes on as soon as its gate opens.
     [Fact]
     public Task Every_order_of_requests_keeps_the_promises() => Task.Run(() =>
@@ -29,17 +36,33 @@ public sealed class ExplorerTests(ITestOutputHelper output)
                      from shop in new[] { lenient, strict }
                      from order in Orders.Of(scenario.Start, scenario.Requests, shop.Policy)
                      select (shop, order);
+        Assert.InRange(Play(orders, (shop, order) => new Trial(shop, order).Play()), 21_600, int.MaxValue);
+    });
+
+    [Fact]
+    public Task Every_order_with_an_old_node_keeps_the_promises_of_the_move() => Task.Run(() =>
+    {
+        using var moving = new ModelShop(MissedCommitPolicy.Log, isMoving: true);
+        var orders = from requests in MoveScenarios
+                     from start in new[] { Start.OnOldNode, Start.Anonymous }
+                     from order in Orders.WithOldNode(start, requests)
+                     select (moving, order);
+        Assert.InRange(Play(orders, (shop, order) => new MoveTrial(shop, order).Play()), 4_320, int.MaxValue);
+    });
+
+    private int Play(IEnumerable<(ModelShop Shop, Order Order)> orders, Action<ModelShop, Order> trial)
+    {
         var count = 0;
         foreach (var (shop, order) in orders)
         {
             count++;
-            if (Record.Exception(new Trial(shop, order).Play) is not { } fault) continue;
+            if (Record.Exception(() => trial(shop, order)) is not { } fault) continue;
             Assert.Fail($"ORDER={count}: {(fault is BrokenPromiseException ? fault.Message : fault)}. {shop.Policy}, {order}");
         }
 
         output.WriteLine($"Tried {count} orders.");
-        Assert.InRange(count, 21_600, int.MaxValue);
-    });
+        return count;
+    }
 
     private static Request Ann(Act act) => new(Trial.Ann, act);
 

@@ -64,6 +64,8 @@ internal sealed class ModelCluster : FakeSessionManager, ISessionManager
 
     IReplicatedSession ISessionManager.Create() => new ModelSession(this, SessionId.New());
 
+    IReplicatedSession ISessionManager.Create(SessionId id) => new ModelSession(this, id);
+
     ValueTask<SessionLookup> ISessionManager.FindAsync(
         SessionId id, IReadOnlyList<SessionToken>? tokens, CancellationToken cancellationToken)
     {

@@ -61,7 +61,10 @@ internal sealed class ModelSession(ModelCluster cluster, SessionId id) : IReplic
 
     public void Remove(string name) => _pending.Remove(_read.Attributes, name);
 
-    public void Clear() => throw new NotSupportedException();
+    public void Clear()
+    {
+        foreach (var name in AllNames) Remove(name);
+    }
 
     public ISessionScope Scope(string name) => new ModelScope(this, name, $"akka.scope.{name}/");
 

@@ -1,14 +1,19 @@
 using System.Security.Claims;
 using Akka.Sessions.Web.Middleware;
 using Akka.Sessions.Web.Requests;
+using Akka.Sessions.Web.Tests.Moving;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Session;
+using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 
 namespace Akka.Sessions.Web.Tests.Explorer;
 
@@ -51,6 +56,18 @@ internal sealed class Exchange(string user, Act act, string name, Dictionary<str
 
     public bool IsSuccess => StatusCode == StatusCodes.Status200OK;
 
+    /// <summary>A deleted cookie has an empty value.</summary>
+    public IEnumerable<(string Name, string Value)> SetCookies =>
+        Headers.SetCookie.Select(header => header!.Split(';')[0].Split('=')).Select(parts => (parts[0], parts[1]));
+
+    /// <summary>Runs the endpoint, and makes the response.</summary>
+    public void Finish()
+    {
+        Gate.SetResult();
+        Assert.True(Done.IsCompleted, $"{this} waits for something.");
+        Done.GetAwaiter().GetResult();
+    }
+
     public override void OnStarting(Func<object, Task> callback, object state) => _onStarting.Push((callback, state));
 
     public async Task StartAsync()
@@ -66,28 +83,45 @@ internal sealed record Seen(string? User, FormerSession Former, SessionId? Id, s
 /// <summary>The real middleware, cookie authentication and ticket store, on a <see cref="ModelCluster"/> and without a server.</summary>
 internal sealed class ModelShop : IDisposable
 {
+    /// <summary>The number of the node that has ASP.NET Core's own sessions in a cache, while the other two move in from there.</summary>
+    public const int OldNode = 2;
+
     private static readonly TimeSpan OwnTimeout = TimeSpan.FromHours(3);
 
     private readonly WebApplication _app;
     private readonly SessionsMiddleware _middleware;
+    private readonly SessionMiddleware _old;
+    private readonly FaultyCache _cache = new();
 
-    public ModelShop(MissedCommitPolicy policy)
+    public ModelShop(MissedCommitPolicy policy, bool isMoving = false)
     {
         Policy = policy;
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.Services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie();
-        builder.Services.AddAkkaSessions(options => options.OnMissedCommit = policy).AddAkkaSessionTickets();
+        builder.Services.AddAkkaSessions(options => options.OnMissedCommit = policy)
+            .AddAkkaSessionTickets(tickets => tickets.AcceptWholeTickets = isMoving);
+        if (isMoving) builder.Services.MoveAkkaSessionsFromCache().AddSingleton<IDistributedCache>(_cache);
         builder.Services.AddSingleton<ISessionManager>(Cluster).AddSingleton(Cluster.Clock).AddSingleton<IDataProtectionProvider, Plain>();
         _app = builder.Build();
         _middleware = new(ServeAsync, _app.Services.GetRequiredService<WebSessions>());
+        var store = new DistributedSessionStore(_cache, NullLoggerFactory.Instance);
+        _old = new(ServeOldAsync, NullLoggerFactory.Instance, new Plain(), store, Options.Create(new SessionOptions()));
     }
 
     public MissedCommitPolicy Policy { get; }
 
     public ModelCluster Cluster { get; } = new();
 
-    public async Task RunAsync(Exchange exchange)
+    public void Reset()
+    {
+        Cluster.Reset();
+        _cache.Entries.Clear();
+        _cache.Lifetimes.Clear();
+        _cache.Calls.Clear();
+    }
+
+    public async Task RunAsync(Exchange exchange, bool isOld = false)
     {
         using var scope = _app.Services.CreateScope();
         var http = new DefaultHttpContext { RequestServices = scope.ServiceProvider };
@@ -96,7 +130,7 @@ internal sealed class ModelShop : IDisposable
         http.Request.Headers.Cookie = string.Join("; ", exchange.Sent.Select(cookie => $"{cookie.Key}={cookie.Value}"));
         if (exchange.Act is Act.Callback) http.Request.Headers["Sec-Fetch-Site"] = "cross-site";
         _app.Services.GetRequiredService<IHttpContextAccessor>().HttpContext = http;
-        await _middleware.InvokeAsync(http);
+        await (isOld ? _old.Invoke(http) : _middleware.InvokeAsync(http));
         await exchange.StartAsync();
     }
 
@@ -129,6 +163,17 @@ internal sealed class ModelShop : IDisposable
 
         var isFilled = session.Scope("portlet").Keys.Any() && session.IdleTimeout == OwnTimeout && session.Principal is not null;
         exchange.Seen = new(user, session.Former, session.Id, [.. http.Session.Keys], isFilled);
+    }
+
+    // A sign-in doesn't touch the session of an old node, so it is played as a read.
+    private static async Task ServeOldAsync(HttpContext http)
+    {
+        var exchange = (Exchange)http.Features.GetRequiredFeature<IHttpResponseFeature>();
+        await http.Session.LoadAsync();
+        await exchange.Gate.Task;
+        if (exchange.Act is Act.Write) http.Session.Set(exchange.Name, [1]);
+        if (exchange.Act is Act.SignOut) http.Session.Clear();
+        exchange.Seen = new(User: null, FormerSession.None, Id: null, [.. http.Session.Keys], IsFilled: false);
     }
 
     private static ClaimsPrincipal PrincipalOf(string user, string stamp) =>

@@ -8,6 +8,9 @@ internal enum Start
 
     /// <summary>Ann's session has begun after the network was cut, so only the first node has it.</summary>
     OnOneNode,
+
+    /// <summary>Ann's session has begun on an old node, so only the cache has it.</summary>
+    OnOldNode,
 }
 
 internal enum Delivery
@@ -48,6 +51,13 @@ internal static class Orders
                   select (network, requests.Select((request, at) => request with { Node = (nodes >> at) & 1 }).ToArray());
         return whole.Concat(cut).SelectMany(_ => AllSteps, (variant, steps) => new Order(start, variant.Item1, variant.Item2, steps));
     }
+
+    /// <summary>Each request goes to an old node or a moving one. If two go to moving nodes, there may be a cut between them.</summary>
+    public static IEnumerable<Order> WithOldNode(Start start, Request[] requests) =>
+        from nodes in new int[][] { [0, 0, 0], [0, 0, 2], [0, 2, 0], [2, 0, 0], [0, 2, 2], [2, 0, 2], [2, 2, 0], [0, 1, 2] }
+        let placed = requests.Select((request, at) => request with { Node = nodes[at] }).ToArray()
+        from steps in AllSteps
+        select new Order(start, nodes.Contains(1) ? Network.Split : Network.Whole, placed, steps);
 
     private static IEnumerable<Request[]> WithOneBadDelivery(Request[] requests) =>
         from bad in Enumerable.Range(0, requests.Length)

@@ -27,7 +27,7 @@ internal sealed class Trial(ModelShop shop, Order order)
 
     public void Play()
     {
-        Cluster.Reset();
+        shop.Reset();
         if (order.Start is Start.OnOneNode) Cluster.Cut(order.Network);
         Serve(Ann, Act.Fill, Cart);
         _jars[Mallory] = new(_jars[Ann]);
@@ -89,9 +89,7 @@ internal sealed class Trial(ModelShop shop, Order order)
 
     private void Finish(Exchange exchange)
     {
-        exchange.Gate.SetResult();
-        Assert.True(exchange.Done.IsCompleted, $"{exchange} waits for something.");
-        exchange.Done.GetAwaiter().GetResult();
+        exchange.Finish();
         if (exchange is not { IsSuccess: true, Seen: { } seen }) return;
         const string Promise = "A planted id has reached a signed-in session";
         if (exchange.User == Mallory) Check(!seen.Keys.Intersect(_secrets).Any(), Promise, $"{exchange} sees what Ann has written");
@@ -104,10 +102,8 @@ internal sealed class Trial(ModelShop shop, Order order)
     private void Deliver(Exchange exchange)
     {
         var jar = _jars[exchange.User];
-        foreach (var header in exchange.Headers.SetCookie)
+        foreach (var (name, value) in exchange.SetCookies)
         {
-            var parts = header![..header!.IndexOf(';', StringComparison.Ordinal)].Split('=');
-            var (name, value) = (parts[0], parts[1]);
             var isReplaced = name is SessionCookie or TicketCookie && exchange.Sent.GetValueOrDefault(name, value) != value;
             Check(exchange.IsSuccess || !isReplaced, "A request that failed has taken a cookie away", exchange);
             if (value.Length == 0) jar.Remove(name);

@@ -44,7 +44,7 @@ internal sealed class WebCluster : IAsyncDisposable
         }
 
         await Eventually.TrueAsync(
-            () => cluster.Nodes.TrueForAll(node => IsReady(node, count)),
+            () => cluster.Nodes.TrueForAll(node => IsReady(node.Manager, count)),
             () => string.Join('\n', cluster.Nodes.Select(node => node.Manager.Status).Cast<object>().Concat(cluster._log.Lines)));
         return cluster;
     }
@@ -60,7 +60,7 @@ internal sealed class WebCluster : IAsyncDisposable
     }
 
     // A node is counted by the commits of the others a moment after it is ready.
-    private static bool IsReady(WebNode node, int members) =>
-        node.Manager is SessionManager { Status: { IsReady: true } status, Current.Shared.Counted: var counted }
+    public static bool IsReady(ISessionManager manager, int members) =>
+        manager is SessionManager { Status: { IsReady: true } status, Current.Shared.Counted: var counted }
             && status.Members.Count == members && counted == members - 1;
 }

@@ -16,7 +16,7 @@ internal sealed class WebNode : IAsyncDisposable
 {
     // In a hurry, because all is on one machine; but nobody is taken for dead and nothing is given up because that machine is busy. Every
     // port is the operating system's choice.
-    private static readonly Config Hocon = ConfigurationFactory.ParseString("""
+    public static readonly Config Hocon = ConfigurationFactory.ParseString("""
         akka {
           actor.provider = cluster
           loglevel = WARNING

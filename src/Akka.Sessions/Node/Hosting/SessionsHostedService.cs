@@ -165,6 +165,7 @@ internal sealed class SessionsHostedService(
             // Also if it is the usual name: whoever types it has chosen it.
             IsContextChosen = settings.IsContextChosen || typed.HasPath($"{SessionSettings.Section}.context"),
             Route = options.Value.NodeRoute,
+            LeastEndRetention = options.Value.LeastEndRetention,
             UsesFormerSystemName = NodeEndpoint.IsNameOfAnother(options.Value.SystemName, environment),
             Application = options.Value.GetType() == typeof(SessionsOptions) ? "" : $"{environment.ApplicationName} ({environment.EnvironmentName})",
         };

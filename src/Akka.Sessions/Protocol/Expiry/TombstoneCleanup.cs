@@ -6,7 +6,8 @@ internal sealed class TombstoneCleanup(GroupContext group, HeldSessions held, Me
     // The blind ends of dozens of members must leave room for the ends of sessions that have existed.
     private const int TombstonesPerBlindEnd = 100;
 
-    private readonly Tombstones _ends = new(group.Node.Settings.MaxTombstones, group.Node.Settings.TombstoneRetention);
+    private readonly Tombstones _ends = new(
+        group.Node.Settings.MaxTombstones, new[] { group.Node.Settings.TombstoneRetention, group.Node.Settings.LeastEndRetention }.Max());
 
     // Apart from the ends: an application may remove an attribute with every request, and ends are sometimes remembered for longer.
     private readonly Tombstones _removals = new(group.Node.Settings.MaxTombstones, group.Node.Settings.TombstoneRetention);

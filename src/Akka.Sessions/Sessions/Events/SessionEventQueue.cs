@@ -43,7 +43,9 @@ internal sealed class SessionEventQueue : ISessionWatch
     public void Tell(SessionTransition transition)
     {
         // Before the event is queued: events of this session must not be dropped, or slowed down, because of handlers for other sessions.
-        if (Volatile.Read(ref _subscriptions) is not { } subscriptions || subscriptions.For(transition.Id).IsEmpty) return;
+        // Nor does a write cost anything if the handlers only wait for ends.
+        var listeners = Volatile.Read(ref _subscriptions)?.For(transition.Id) ?? [];
+        if (transition.After.IsEnded ? listeners.IsEmpty : !listeners.Any(static listener => listener.WantsWrites)) return;
         if (!_lanes[(uint)transition.Id.GetHashCode() % Lanes].Writer.TryWrite(transition)) CountDropped();
     }
 

@@ -42,6 +42,10 @@ internal sealed class SessionSubscriptions
 /// <summary>A handler of events, until it is disposed.</summary>
 internal sealed class SessionListener(Type type, Func<SessionEvent, ValueTask> handler, Action<SessionListener> end) : IDisposable
 {
+    /// <summary>Whether the handler is for any event of a session that lives on.</summary>
+    public bool WantsWrites { get; } =
+        type.IsAssignableFrom(typeof(SessionEvent.Created)) || type.IsAssignableFrom(typeof(SessionEvent.AttributeChanged));
+
     /// <summary>Whether the handler is for events of this kind.</summary>
     public bool Wants(SessionEvent happened) => type.IsInstanceOfType(happened);
 

@@ -55,6 +55,18 @@ public sealed class SessionEventQueueTests
     }
 
     [Fact]
+    public void Writes_are_not_queued_for_handlers_of_ends()
+    {
+        var queue = Queue("");
+        _subscriptions.Add<SessionEvent.Invalidated>(_ => ValueTask.CompletedTask);
+        queue.Close();
+
+        queue.Tell(Set(Pieces.Id(1), 1));
+
+        Assert.Equal(0, _counters[NodeMetric.DroppedEvents]);
+    }
+
+    [Fact]
     public async Task A_handler_that_fails_harms_nobody()
     {
         var queue = Queue("");

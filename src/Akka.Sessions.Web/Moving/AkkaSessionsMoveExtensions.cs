@@ -1,0 +1,49 @@
+using Akka.Sessions.Web.Moving;
+using Akka.Sessions.Web.Requests;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Akka.Sessions.Web;
+
+/// <summary>Moves an application's sessions from Redis, SQL Server or another distributed cache to the nodes, by rolling updates.</summary>
+public static class AkkaSessionsMoveExtensions
+{
+    /// <summary>
+    /// Shares the sessions with old nodes, which keep them in the application's <c>IDistributedCache</c> (<c>docs/migrating.md</c>). Keep
+    /// the cache, <c>AddSession</c> and Data Protection as they are. Remove this call and the cache when every node has logged that it sees
+    /// no old node any more (4100). It adds the sessions if <c>AddAkkaSessions</c> was not called.
+    /// </summary>
+    /// <remarks>
+    /// Each request with a session reads the cache, and writes it if the session has changed. If a setting would lose sessions or sign-ins,
+    /// the host doesn't start, and throws a <see cref="SessionSettingsException"/> that says what to change.
+    /// </remarks>
+    public static IServiceCollection MoveAkkaSessionsFromCache(this IServiceCollection services)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        if (services.Any(service => service.ServiceType == typeof(OldStore))) return services;
+        services.AddAkkaSessions().AddDataProtection();
+        services.AddSingleton<OldStore>().AddSingleton<MoveProgress>().AddSingleton<ISessionMirror, Mirror>();
+        services.AddHostedService<MoveService>().AddSingleton<IStartupFilter, MoveChecks>();
+        // A node without this call leaves the entry when it ends a session, and the entry lives so long.
+        services.AddOptions<AkkaSessionsOptions>()
+            .Configure<IOptions<SessionOptions>>(static (options, old) => options.LeastEndRetention = old.Value.IdleTimeout);
+        services.Configure<AkkaSessionTicketsOptions>(static tickets => tickets.SendsWholeTickets = true);
+        services.AddOptions<KeyManagementOptions>().PostConfigure<IServiceProvider>(MovingKeyRepository.Install);
+        return services;
+    }
+
+    private sealed class Mirror(OldStore store, IOptions<SessionOptions> options, IDataProtectionProvider protection) : ISessionMirror
+    {
+        private readonly OldCookies _cookies = new(options.Value.Cookie, protection);
+
+        public IRequestMirror ForRequest(HttpContext context, RequestSession request, WebSessions sessions) =>
+            new MovingRequest(context, request, sessions, store, _cookies);
+
+        public IKeyMirror ForKey(string key, bool isNew, WebSessions sessions) => new MovingKey(key, isNew, sessions, store);
+    }
+}

@@ -1,0 +1,185 @@
+using System.Text.Json;
+using Akka.Sessions.Web.Requests;
+
+namespace Akka.Sessions.Web.Moving;
+
+/// <summary>
+/// Keeps one session and its entry in the old store the same, during one request. The entry wins if it is newer than the session's note.
+/// Otherwise the session wins, also if the cache has lost the entry. So no node needs to know which other nodes run. The entry is written
+/// before the commit and read after the lookup, so a race between the two stores heals with the next request.
+/// </summary>
+internal sealed class EntryLink
+{
+    // The names of the entry's attributes that exceed a limit of the nodes. They stay in the entry, for old nodes and for a rollback.
+    private const string LeftOut = "old-entry-only";
+
+    private readonly OldStore _store;
+    private readonly RequestCommits _commits;
+
+    // Null if it must not be written, because it may have changes that the session lacks, or says that the session has ended.
+    private OldEntry? _entry;
+
+    // Null if a node that doesn't move has begun or cleared the session. Then the session wins over any entry.
+    private EntryNote? _note;
+    private string? _shownId;
+
+    /// <param name="store">The old store.</param>
+    /// <param name="commits">The commits of the request.</param>
+    /// <param name="session">The session.</param>
+    /// <param name="key">The key of its entry.</param>
+    /// <param name="entry">The entry; <see langword="null"/> if the cache did not answer.</param>
+    public EntryLink(OldStore store, RequestCommits commits, IReplicatedSession session, string key, OldEntry? entry)
+    {
+        (_store, _commits, Id, Key, _shownId) = (store, commits, session.Id, key, ShownId.KeptIn(session));
+        HasEnded = entry?.Version is OldEntry.Ended;
+        _entry = HasEnded ? null : entry;
+        var noted = EntryNote.In(session);
+        if (noted is not null || session.IsNew) _note = noted?.Key == key ? noted : new(Id.ToString(), key, noted?.Version ?? 0, Hash: "");
+    }
+
+    public SessionId Id { get; }
+
+    public string Key { get; }
+
+    /// <summary>A node that this one has not heard from has ended the session, or changed its id.</summary>
+    public bool HasEnded { get; }
+
+    /// <summary>Begins the session with the content of the entry. Returns false if this node refuses it.</summary>
+    public async ValueTask<bool> TakeOverAsync(IReplicatedSession session, bool keepsShownId)
+    {
+        if (keepsShownId) _shownId = _entry!.ShownId;
+        Import(session, _entry!);
+        await CommitAsync(session);
+        return !session.IsNew;
+    }
+
+    /// <summary>Copies the changes that only one of the two has.</summary>
+    public async ValueTask UpdateAsync(IReplicatedSession session)
+    {
+        if (_entry is not { } entry) return;
+        if (_note is not null && entry.IsNewerThan(_note))
+        {
+            Import(session, entry);
+            await CommitAsync(session);
+            return;
+        }
+
+        _note ??= new(Id.ToString(), Key, entry.Version ?? 0, entry.Hash);
+        // The version stays, because all nodes get these changes anyway.
+        if (Export(session, entry)) await WriteAsync(session, entry, _note.Version);
+        if (WriteNote(session)) await CommitAsync(session);
+    }
+
+    /// <summary>Writes the entry, and adds the note to the changes that are about to be committed.</summary>
+    public async ValueTask SaveAsync(IReplicatedSession session)
+    {
+        if (_entry is { } entry && (Export(session, entry) || _store.EndsSooner(session)))
+        {
+            // Parallel requests choose the same version, so neither entry removes what the other request has committed. After an old node's
+            // write the clock gives a version above those that other nodes have noted.
+            var version = Math.Max(_note?.Version ?? 0, entry.Version ?? _store.Now.UtcTicks) + 1;
+            await WriteAsync(session, entry, version);
+        }
+
+        WriteNote(session);
+    }
+
+    private static string[] LeftOutOf(IReplicatedSession session) =>
+        session.Scope(UserFingerprint.ScopeName).TryGetValue(LeftOut, out var names) ? JsonSerializer.Deserialize<string[]>(names.Span)! : [];
+
+    // Returns whether the entry has changed.
+    private static bool Export(IReplicatedSession session, OldEntry entry)
+    {
+        var (count, hasChanged) = (0, false);
+        foreach (var name in session.Names)
+        {
+            count++;
+            session.TryGetValue(name, out var value);
+            if (entry.Attributes.TryGetValue(name, out var stored) && value.Span.SequenceEqual(stored)) continue;
+            entry.Set(name, value.ToArray());
+            hasChanged = true;
+        }
+
+        if (entry.Attributes.Count == count) return hasChanged;
+        string[] removed = [.. entry.Attributes.Keys.Except(session.Names.Concat(LeftOutOf(session)), StringComparer.Ordinal)];
+        foreach (var name in removed) entry.Remove(name);
+        return hasChanged || removed.Length > 0;
+    }
+
+    private void Import(IReplicatedSession session, OldEntry entry)
+    {
+        if (entry.IsOfOldNode) _store.Progress.OldNodeSeen();
+        // Applications sign out with Clear(), which is meant for the scopes, too.
+        if (entry is { IsOfOldNode: true, IsEmpty: true }) session.Clear();
+        foreach (var name in session.Names.Except(entry.Attributes.Keys, StringComparer.Ordinal)) session.Remove(name);
+        // The note comes first, because the attributes may leave no room for it.
+        _note = _note! with { Version = entry.Version ?? _note!.Version, Hash = entry.Hash };
+        WriteNote(session);
+        string[] leftOut = [.. entry.Attributes.Keys.Where(name => !TryImport(session, name, entry.Attributes[name]))];
+        if (leftOut.Length == 0) session.Scope(UserFingerprint.ScopeName).Remove(LeftOut);
+        else if (!TryNote(session, LeftOut, JsonSerializer.SerializeToUtf8Bytes(leftOut))) _entry = null;
+    }
+
+    private bool TryImport(IReplicatedSession session, string name, byte[] value)
+    {
+        try
+        {
+            if (!session.TryGetValue(name, out var present) || !present.Span.SequenceEqual(value)) session.Set(name, value);
+            return true;
+        }
+        catch (SessionLimitException over)
+        {
+            session.Remove(name);
+            _store.Log.NotTakenOver(Id.ToString(), over.Message);
+            return false;
+        }
+    }
+
+    // A write that has timed out may still arrive. So its version is noted in any case, and the hash stays until the write is confirmed.
+    private async ValueTask WriteAsync(IReplicatedSession session, OldEntry entry, long version)
+    {
+        var isWritten = await _store.WriteAsync(Key, await entry.ToBytesAsync(version), session);
+        _note = new(_note?.Owner ?? Id.ToString(), Key, version, isWritten ? "" : _note?.Hash ?? "");
+        if (!isWritten) _entry = null;
+        // The request that has ended the session meanwhile may have been faster than this write.
+        if (session.IsEnded) await _store.EndAsync(Key);
+    }
+
+    // Returns whether the note has changed.
+    private bool WriteNote(IReplicatedSession session)
+    {
+        var noted = EntryNote.In(session);
+        if (_note is null || _note == noted) return false;
+        if (_shownId is not null && noted is null) ShownId.Keep(session, _shownId, _store.Log);
+        return TryNote(session, EntryNote.Name, _note.ToBytes());
+    }
+
+    private bool TryNote(IReplicatedSession session, string name, byte[] value)
+    {
+        try
+        {
+            session.Scope(UserFingerprint.ScopeName).Set(name, value);
+            return true;
+        }
+        catch (SessionLimitException over)
+        {
+            _store.Log.NotTakenOver(Id.ToString(), over.Message);
+            return false;
+        }
+    }
+
+    // A missed level fails no request, because the entry has the same.
+    private async ValueTask CommitAsync(IReplicatedSession session)
+    {
+        try
+        {
+            await _commits.CommitAsync(session, level: null, CancellationToken.None);
+        }
+        catch (Exception refused) when (refused is SessionEndedException or SessionsStoppedException or SessionLimitException
+            or TooManySessionsException or SessionUnansweredException)
+        {
+            (_entry, _note) = (null, EntryNote.In(session));
+            if (refused is not SessionEndedException) _store.Log.NotTakenOver(Id.ToString(), refused.Message);
+        }
+    }
+}

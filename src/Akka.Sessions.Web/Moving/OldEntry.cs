@@ -1,0 +1,112 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Session;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Akka.Sessions.Web.Moving;
+
+/// <summary>
+/// The bytes of one session in the old store. ASP.NET Core's own store reads and writes them. A node that moves appends a version, which
+/// old nodes ignore when they read, and drop when they write. So an entry without a version was written by an old node.
+/// </summary>
+internal sealed class OldEntry
+{
+    /// <summary>The version of the empty entry that takes the place of an ended session.</summary>
+    public const long Ended = -1;
+
+    private const int TrailerLength = 16;
+
+    private readonly Bytes _bytes;
+    private readonly ISession _session;
+    private readonly Dictionary<string, byte[]> _attributes = new(StringComparer.Ordinal);
+
+    private OldEntry(byte[]? content, long? version)
+    {
+        (_bytes, Version) = (new() { Content = content }, version);
+        _session = new DistributedSessionStore(_bytes, NullLoggerFactory.Instance)
+            .Create("entry", TimeSpan.MaxValue, Timeout.InfiniteTimeSpan, static () => true, isNewSessionKey: true);
+        foreach (var name in _session.Keys) _attributes[name] = _session.Get(name)!;
+        Hash = content is null || version is not null ? "" : Convert.ToHexString(SHA256.HashData(content), 0, 16);
+    }
+
+    public IReadOnlyDictionary<string, byte[]> Attributes => _attributes;
+
+    /// <summary>What <c>ISession.Id</c> is on old nodes.</summary>
+    public string ShownId => _session.Id;
+
+    public long? Version { get; private set; }
+
+    /// <summary>Identifies what an old node has written; empty for any other entry.</summary>
+    public string Hash { get; private set; }
+
+    public bool IsOfOldNode => Hash.Length > 0;
+
+    public bool IsEmpty => _attributes.Count == 0;
+
+    private static ReadOnlySpan<byte> Mark => "akka.ver"u8;
+
+    public static OldEntry None() => new(content: null, version: null);
+
+    /// <summary>Bytes that are no session count as no entry.</summary>
+    public static OldEntry Read(byte[]? stored)
+    {
+        if (stored is { Length: > TrailerLength } && stored.AsSpan().EndsWith(Mark))
+        {
+            // A visitor may have typed a value that ends like this. Then the entry is incomplete without these bytes.
+            var version = BinaryPrimitives.ReadInt64BigEndian(stored.AsSpan(^TrailerLength));
+            if (new OldEntry(stored[..^TrailerLength], version) is { _session.IsAvailable: true } versioned) return versioned;
+        }
+
+        return new OldEntry(stored, version: null) is { _session.IsAvailable: true } entry ? entry : None();
+    }
+
+    /// <summary>Whether the entry has changes that a session with this note lacks.</summary>
+    public bool IsNewerThan(EntryNote note) => IsOfOldNode ? Hash != note.Hash : Version > note.Version;
+
+    public void Set(string name, byte[] value) => _session.Set(name, _attributes[name] = value);
+
+    public void Remove(string name)
+    {
+        _attributes.Remove(name);
+        _session.Remove(name);
+    }
+
+    public async ValueTask<byte[]> ToBytesAsync(long version)
+    {
+        // The store writes only a session that was changed.
+        _session.Set("akka.changed", []);
+        _session.Remove("akka.changed");
+        await _session.CommitAsync();
+        var stored = new byte[_bytes.Content!.Length + TrailerLength];
+        _bytes.Content.CopyTo(stored, 0);
+        BinaryPrimitives.WriteInt64BigEndian(stored.AsSpan(^TrailerLength), version);
+        Mark.CopyTo(stored.AsSpan(^Mark.Length));
+        (Version, Hash) = (version, "");
+        return stored;
+    }
+
+    /// <summary>The cache that ASP.NET Core's store gets: one entry in memory.</summary>
+    private sealed class Bytes : IDistributedCache
+    {
+        public byte[]? Content { get; set; }
+
+        public byte[]? Get(string key) => Content;
+
+        public Task<byte[]?> GetAsync(string key, CancellationToken token = default) => Task.FromResult(Content);
+
+        public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => Content = value;
+
+        public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
+            Task.FromResult(Content = value);
+
+        public void Refresh(string key) => throw new NotSupportedException();
+
+        public Task RefreshAsync(string key, CancellationToken token = default) => throw new NotSupportedException();
+
+        public void Remove(string key) => throw new NotSupportedException();
+
+        public Task RemoveAsync(string key, CancellationToken token = default) => throw new NotSupportedException();
+    }
+}

@@ -1,0 +1,47 @@
+using Akka.Sessions.Web.Binding;
+using Microsoft.AspNetCore.Http;
+
+namespace Akka.Sessions.Web.Requests;
+
+/// <summary>A store outside the cluster, through which other servers read and write the same sessions. Most applications have none.</summary>
+internal interface ISessionMirror
+{
+    /// <summary>For a request behind <c>UseAkkaSessions()</c>.</summary>
+    IRequestMirror ForRequest(HttpContext context, RequestSession request, WebSessions sessions);
+
+    /// <summary>For a request behind <c>UseSession()</c>, with the key from its cookie.</summary>
+    IKeyMirror ForKey(string key, bool isNew, WebSessions sessions);
+}
+
+/// <summary>The steps of a request at which its session and the mirror must agree.</summary>
+internal interface IRequestMirror
+{
+    /// <summary>Returns the state before the lookup. The mirror's own cookie may imply an id.</summary>
+    SessionBinding Complete(SessionBinding binding);
+
+    /// <summary>Called after the lookup. It may bind the request to a session that only the mirror had.</summary>
+    ValueTask FindAsync(CancellationToken cancellationToken);
+
+    /// <summary>Called when the request has found another session, or has changed its own without <see cref="SaveAsync"/>.</summary>
+    ValueTask UpdateAsync(IReplicatedSession session);
+
+    /// <summary>Called when somebody signs in who has no stored session.</summary>
+    ValueTask SignInAsync();
+
+    /// <summary>Called before each commit, and also if there is nothing to commit, because the session may have ended.</summary>
+    ValueTask SaveAsync(bool hasChanges);
+
+    /// <summary>Called with the id of the request's session, if one is stored, and with the cookies that the response has.</summary>
+    void WriteCookie(SessionId? id, CookiePlan plan);
+}
+
+/// <summary>The same for a key, which outlives its sessions.</summary>
+internal interface IKeyMirror
+{
+    /// <param name="lookups">The results for the ids of the key.</param>
+    /// <param name="free">The first id that has not ended, if there is one.</param>
+    ValueTask<SessionLookup> FindAsync(SessionLookup[] lookups, SessionId? free);
+
+    /// <summary>Called before changes are committed.</summary>
+    ValueTask SaveAsync(IReplicatedSession session);
+}

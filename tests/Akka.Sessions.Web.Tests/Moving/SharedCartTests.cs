@@ -1,0 +1,166 @@
+using System.Text;
+using Akka.Sessions.Web.Tests.Fakes;
+using Microsoft.AspNetCore.DataProtection;
+
+namespace Akka.Sessions.Web.Tests.Moving;
+
+/// <summary>What holds during the move with either middleware.</summary>
+public abstract class SharedCartTests(MixedShop shop)
+{
+    private protected MixedShop Mixed => shop;
+
+    private protected ShopNode Old => shop.Old;
+
+    private protected ShopNode Moving => shop.Moving;
+
+    private protected ShopNode New => shop.New;
+
+    [Fact]
+    public async Task Old_and_moving_nodes_read_each_others_cookies_and_entries()
+    {
+        await (await Visitor.AfterAsync((Old, "/add/a"), (Moving, "/add/b"))).SeesAsync("|a,b", Old, New);
+        await (await Visitor.AfterAsync((Moving, "/add/a"), (Old, "/add/b"))).SeesAsync("|a,b", Moving, New);
+    }
+
+    [Fact]
+    public async Task An_old_node_may_write_again_what_it_has_written_before()
+    {
+        var visitor = await Visitor.AfterAsync((Old, "/add/a"), (Moving, "/add/b"), (Old, "/remove/b"));
+
+        await visitor.SeesAsync("|a", Moving, New, Old);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_slow_read_of_the_cache_undoes_no_parallel_write(bool wasTakenOver)
+    {
+        var visitor = await Visitor.AfterAsync((Old, "/add/a"), (wasTakenOver ? Moving : Old, "/cart"), (Old, "/add/b"));
+        shop.Cache.DuringNextRead = () => visitor.Copy().ThenAsync((Moving, "/remove/b"), (Moving, "/add/c"));
+
+        await visitor.GetAsync(Moving, "/cart");
+
+        await visitor.SeesAsync("|a,c", Moving, Old, New);
+    }
+
+    [Fact]
+    public async Task A_session_that_is_cleared_on_any_node_is_empty_on_all()
+    {
+        await (await Visitor.AfterAsync((Old, "/add/a"), (Moving, "/add/b"), (Old, "/clear"))).SeesAsync("|", Moving, New);
+        await (await Visitor.AfterAsync((Old, "/add/a"), (Moving, "/clear"))).SeesAsync("|", Old, New, Moving);
+        await (await Visitor.AfterAsync((Old, "/add/a"), (Moving, "/cart"), (New, "/clear"))).SeesAsync("|", Moving, Old);
+    }
+
+    [Fact]
+    public async Task A_read_gives_old_nodes_what_a_new_node_has_written_or_the_cache_has_lost()
+    {
+        var visitor = await Visitor.AfterAsync((New, "/add/a"), (Moving, "/peek"), (Old, "/add/b"), (Moving, "/peek"));
+        await visitor.SeesAsync("|a,b", New);
+
+        shop.Cache.Entries.Clear();
+
+        await visitor.SeesAsync("|a,b", Moving, Old);
+    }
+
+    [Fact]
+    public async Task A_session_keeps_the_id_that_the_application_has_seen()
+    {
+        var visitor = await Visitor.AfterAsync((Old, "/add/a"));
+        var id = await visitor.GetAsync(Old, "/id");
+
+        await visitor.ThenAsync((Moving, "/clear"), (Moving, "/add/b"), (Moving, "/clear"), (Moving, "/add/c"));
+
+        foreach (var node in shop.Shop.Nodes) Assert.Equal(id, await visitor.GetAsync(node, "/id"));
+    }
+
+    [Fact]
+    public async Task A_session_that_only_old_nodes_have_kept_alive_is_taken_over_again()
+    {
+        var visitor = await Visitor.AfterAsync((Moving, "/add/a"), (Old, "/add/b"));
+
+        await shop.ExpireAsync(await IdOfAsync(visitor));
+
+        await (await visitor.ThenAsync((Moving, "/add/c"))).SeesAsync("|a,b,c", Old, New, Moving);
+    }
+
+    [Fact]
+    public async Task A_session_that_is_ended_outside_of_a_request_leaves_the_old_nodes()
+    {
+        var visitor = await Visitor.AfterAsync((Old, "/add/a"));
+
+        await Moving.Manager.EndAsync($"{await IdOfAsync(visitor)}");
+
+        await Eventually.TrueAsync(async () => await visitor.GetAsync(Old, "/cart") == "|");
+    }
+
+    [Fact]
+    public async Task A_session_that_a_new_node_has_ended_does_not_come_back_from_the_cache()
+    {
+        var visitor = await Visitor.AfterAsync((Old, "/add/a"));
+        var copy = visitor.Copy();
+
+        await New.Manager.EndAsync($"{await IdOfAsync(visitor)}", CommitLevel.All);
+
+        await copy.SeesAsync("|", Moving, Old);
+        await (await visitor.ThenAsync((Moving, "/add/b"))).SeesAsync("|b", Moving, New);
+    }
+
+    [Fact]
+    public async Task An_attribute_that_the_nodes_refuse_stays_for_old_nodes_until_the_session_is_cleared()
+    {
+        var visitor = await Visitor.AfterAsync((Old, "/add/a"), (Old, "/add/REFUSED"), (Moving, "/add/b"));
+
+        await visitor.SeesAsync("|a,b", Moving);
+        await visitor.SeesAsync("|REFUSED,a,b", Old);
+        await (await visitor.ThenAsync((Moving, "/clear"))).SeesAsync("|", Old);
+        Assert.Contains(shop.Shop.Log, line => line.StartsWith("Warning 4104", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Without_the_cache_visitors_go_on_and_its_outdated_entries_undo_nothing()
+    {
+        var visitor = await Visitor.AfterAsync((Old, "/add/a"), (Old, "/add/b"), (Moving, "/cart"));
+
+        await shop.WithoutCacheAsync(() => visitor.ThenAsync((Moving, "/clear"), (Moving, "/add/c")));
+
+        await visitor.SeesAsync("|c", Moving, Old);
+    }
+
+    [Fact]
+    public async Task Without_the_cache_a_session_that_only_it_has_is_not_available_and_not_replaced()
+    {
+        var visitor = await Visitor.AfterAsync((Old, "/add/a"));
+
+        await shop.WithoutCacheAsync(async () =>
+        {
+            Assert.Equal("no", await visitor.GetAsync(Moving, "/available"));
+            await visitor.GetAsync(Moving, "/add/b");
+        });
+
+        // Only UseAkkaSessions() has stand-ins.
+        await visitor.SeesAsync(shop.Shop.IsPlain ? "|a" : "|a,b", Moving, Old, New);
+    }
+
+    [Theory]
+    [InlineData("%%%")]
+    [InlineData("A")]
+    [InlineData("Q2ZESjhB")]
+    public async Task A_made_up_old_cookie_names_no_session(string text)
+    {
+        var visitor = new Visitor();
+        visitor.Browser.With(Shop.OldCookie, text);
+
+        await (await visitor.ThenAsync((Moving, "/add/a"))).SeesAsync("|a", Old);
+    }
+
+    private protected string KeyOf(Visitor visitor)
+    {
+        var text = Uri.UnescapeDataString(visitor.Browser.Cookies[Shop.OldCookie]);
+        var protector = Old.App.Services.GetDataProtector("SessionMiddleware");
+        return Encoding.UTF8.GetString(protector.Unprotect(Convert.FromBase64String(text.PadRight((text.Length + 3) / 4 * 4, '='))));
+    }
+
+    private async Task<SessionId> IdOfAsync(Visitor visitor) => new(await visitor.GetAsync(Moving, "/secret-id"));
+}
+
+public sealed class PlainCartTests(PlainMixedShop shop) : SharedCartTests(shop), IClassFixture<PlainMixedShop>;
