@@ -193,10 +193,13 @@ internal sealed class SessionCluster : IAsyncDisposable
         string.Join(Environment.NewLine, node.Log.Lines.TakeLast(60).Prepend($"{node.Id}: {node.Manager.Status}"));
 
     /// <summary>All nodes as seed nodes, of which that one is the first.</summary>
-    public string SeedsFrom(int first)
+    public string SeedsFrom(int first) => SeedsOf([.. Enumerable.Range(first, Size).Select(index => index % Size)]);
+
+    /// <summary>Only these nodes as seed nodes.</summary>
+    public string SeedsOf(params int[] indices)
     {
         var ports = _network?.Ports ?? _ports;
-        var seeds = ports[first..].Concat(ports[..first]).Select(port => $"\"akka.tcp://test@127.0.0.1:{port}\"");
+        var seeds = indices.Select(index => $"\"akka.tcp://test@127.0.0.1:{ports[index]}\"");
         return $"akka.cluster.seed-nodes = [{string.Join(", ", seeds)}]";
     }
 

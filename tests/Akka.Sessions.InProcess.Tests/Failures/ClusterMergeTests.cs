@@ -10,9 +10,6 @@ public sealed class ClusterMergeTests
         akka.cluster { downing-provider-class = "Akka.Cluster.AutoDowning, Akka.Cluster", auto-down-unreachable-after = 1 s }
         """;
 
-    // A node that is cut off founds a cluster after a quarter of it.
-    private const string SoonAlone = "akka.sessions.tombstone-retention = 40 s\n";
-
     [Fact]
     public async Task Two_nodes_that_went_on_alone_during_a_cut_become_one_cluster_with_the_writes_of_both()
     {
@@ -38,14 +35,15 @@ public sealed class ClusterMergeTests
     [Fact]
     public async Task Clusters_that_were_founded_apart_become_one_and_the_greater_one_stays()
     {
-        await using var cluster = await SessionCluster.StartOnNetworkAsync(5, SoonAlone, started: 3, returns: true);
-        var staying = cluster.Running.Select(node => node.Id).ToArray();
-        var id = await cluster[0].CreateAsync("user", "ann");
+        // A node would wait minutes for listed nodes that are cut off. So the smaller cluster starts first, and the greater one doesn't list it.
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(5, started: 0, returns: true);
+        ClusterNode[] smaller = [cluster.Start(3, cluster.SeedsFrom(3)), cluster.Start(4, cluster.SeedsFrom(3))];
+        await FormOneClusterAsync(smaller);
         cluster.Network.Partition([0, 1, 2], [3, 4]);
-        cluster.Start(3, cluster.SeedsFrom(3));
-        cluster.Start(4, cluster.SeedsFrom(3));
-        await Eventually.HoldsAsync("another cluster", () => cluster[3].IsReady && cluster[4].Manager.Status is { IsReady: true, Members.Count: 2 });
-        var other = await cluster[3].CreateAsync("user", "bob");
+        ClusterNode[] greater = [.. Enumerable.Range(0, 3).Select(index => cluster.Start(index, cluster.SeedsOf(0, 1, 2)))];
+        await FormOneClusterAsync(greater);
+        var staying = greater.Select(node => node.Id).ToArray();
+        var (id, other) = (await cluster[0].CreateAsync("user", "ann"), await cluster[3].CreateAsync("user", "bob"));
 
         await cluster.HealAsync();
 
@@ -56,4 +54,8 @@ public sealed class ClusterMergeTests
             await node.SeesAsync(other, "user", "bob");
         }
     }
+
+    private static Task FormOneClusterAsync(ClusterNode[] nodes) => Eventually.HoldsAsync(
+        $"a cluster of {nodes.Length}",
+        () => nodes.All(node => node.IsReady && node.Manager.Status.Members.Count == nodes.Length));
 }
