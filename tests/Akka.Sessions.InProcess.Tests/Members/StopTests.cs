@@ -1,3 +1,4 @@
+using Akka.Cluster;
 using Akka.Sessions.InProcess.Tests.Cluster;
 
 namespace Akka.Sessions.InProcess.Tests.Members;
@@ -71,11 +72,28 @@ public sealed class StopTests
         await using var cluster = await SessionCluster.StartOnNetworkAsync(3);
         var (lost, stopped) = (cluster[0].Id, cluster[1].Id);
         await cluster.VanishAsync(0);
+        // Otherwise a busy machine may miss both nodes at once, and then both count until the cluster removes them.
+        await Eventually.HoldsAsync("the lost node is missed", () => cluster[2].Manager.Status.Unreachable.Contains(lost));
 
         await cluster.LeaveAsync(1, timeout: TimeSpan.FromSeconds(3));
 
         await Eventually.HoldsAsync("one less", () => !cluster[2].Manager.Status.Members.Contains(stopped));
         Assert.Contains(lost, cluster[2].Manager.Status.Members);
+        Assert.True(cluster[2].IsReady);
+    }
+
+    [Fact]
+    public async Task A_node_that_stops_before_a_loss_is_noticed_downs_itself_and_no_other_node()
+    {
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(3);
+        var (third, stopped) = (Akka.Cluster.Cluster.Get(cluster[2].System), cluster[1].Id);
+        await cluster.VanishAsync(0);
+
+        await cluster.LeaveAsync(1, timeout: TimeSpan.FromSeconds(3));
+
+        await Eventually.HoldsAsync("a member down", () => third.State.Members.Any(member => member.Status is MemberStatus.Down));
+        var down = Assert.Single(third.State.Members, member => member.Status is MemberStatus.Down);
+        Assert.Equal(stopped, ClusterMembers.IdOf(down.UniqueAddress));
         Assert.True(cluster[2].IsReady);
     }
 }
