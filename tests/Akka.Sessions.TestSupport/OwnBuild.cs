@@ -30,22 +30,27 @@ public static class OwnBuild
     /// The project of a new web application that references this build, and packages beside it. The package would bring some usings: what
     /// compiles without them compiles with them, too.
     /// </summary>
-    public static string Application(params string[] packages) => $"""
-        <Project Sdk="Microsoft.NET.Sdk.Web">
+    public static string Application(params string[] packages) => Project("Microsoft.NET.Sdk.Web", $"{Web}/Akka.Sessions.Web.csproj", packages);
+
+    /// <summary>A project with the properties of a new one, which references another project and packages.</summary>
+    /// <param name="sdk">Its SDK.</param>
+    /// <param name="referenced">The path of the other project.</param>
+    /// <param name="packages">The names of the packages.</param>
+    /// <param name="items">What else its item group has.</param>
+    public static string Project(string sdk, string referenced, string[] packages, string items = "") => $"""
+        <Project Sdk="{sdk}">
           <PropertyGroup>
             <TargetFramework>net10.0</TargetFramework>
             <Nullable>enable</Nullable>
             <ImplicitUsings>enable</ImplicitUsings>
           </PropertyGroup>
           <ItemGroup>
-            <ProjectReference Include="{Web}/Akka.Sessions.Web.csproj" />
-            {References(packages)}
+            <ProjectReference Include="{referenced}" />
+            {string.Concat(packages.Select(package => $"<PackageReference Include=\"{package}\" Version=\"{VersionOf(package)}\" />"))}
+            {items}
           </ItemGroup>
         </Project>
         """;
-
-    public static string References(string[] packages) => string.Concat(
-        packages.Select(package => $"<PackageReference Include=\"{package}\" Version=\"{VersionOf(package)}\" />"));
 
     /// <summary>
     /// What MSBuild takes from the environment, so that commands can stand as they are; and nothing of the process of the tests.

@@ -14,20 +14,7 @@ public sealed partial class TestingTests
     private static readonly string[] Packages =
         ["Microsoft.AspNetCore.Mvc.Testing", "Microsoft.NET.Test.Sdk", "xunit", "xunit.runner.visualstudio"];
 
-    private static readonly string Tests = $"""
-        <Project Sdk="Microsoft.NET.Sdk">
-          <PropertyGroup>
-            <TargetFramework>net10.0</TargetFramework>
-            <Nullable>enable</Nullable>
-            <ImplicitUsings>enable</ImplicitUsings>
-          </PropertyGroup>
-          <ItemGroup>
-            <ProjectReference Include="../Cart/Cart.csproj" />
-            <Using Include="Xunit" />
-            {OwnBuild.References(Packages)}
-          </ItemGroup>
-        </Project>
-        """;
+    private static readonly string Tests = OwnBuild.Project("Microsoft.NET.Sdk", "../Cart/Cart.csproj", Packages, "<Using Include=\"Xunit\" />");
 
     [Fact]
     public async Task The_tests_of_the_page_pass()
