@@ -11,7 +11,8 @@ public static class OwnBuild
     // artifacts/bin/<project>/<configuration>
     private static readonly DirectoryInfo Output = new(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
 
-    private static readonly string[] Inherited = ["MSBUILD", "VSTEST", "ASPNETCORE", "DOTNET_ENVIRONMENT", "DOTNET_URLS"];
+    private static readonly string[] Inherited =
+        ["MSBUILD", "VSTEST", "ASPNETCORE", "DOTNET_ENVIRONMENT", "DOTNET_URLS", "DOTNET_TC_", "DOTNET_GCgen0size"];
 
     public static string Configuration { get; } = Output.Name == "release" ? "Release" : "Debug";
 
@@ -61,6 +62,8 @@ public static class OwnBuild
             Inherited.Any(start => name.StartsWith(start, StringComparison.OrdinalIgnoreCase)));
         foreach (var name in inherited.ToArray())
             environment.Remove(name);
+        // For a process that lives for seconds, as in nodes.runsettings.
+        environment["DOTNET_TC_CallCountingDelayMs"] = "0x1000";
         environment["Configuration"] = Configuration;
         environment["BuildProjectReferences"] = "false";
         // The start of a second MSBuild process takes longer than the little that it would build.

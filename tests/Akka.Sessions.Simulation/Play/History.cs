@@ -169,6 +169,9 @@ internal sealed class History
     public static byte[] Value(int number, int size)
     {
         var text = Encoding.ASCII.GetBytes($"{number};");
-        return [.. Enumerable.Range(0, Math.Max(size, text.Length)).Select(i => text[i % text.Length])];
+        var value = new byte[Math.Max(size, text.Length)];
+        for (var at = 0; at < value.Length; at += text.Length)
+            text.AsSpan(0, Math.Min(text.Length, value.Length - at)).CopyTo(value.AsSpan(at));
+        return value;
     }
 }

@@ -115,8 +115,13 @@ internal sealed class Servers : IDisposable
         if (ip.ExitCode != 0) throw new InvalidOperationException($"ip {arguments}: {errors.Trim()}");
     }
 
-    private static Process Begin(string arguments) => Process.Start(new ProcessStartInfo(Debian.Find("ip")!, arguments)
+    private static Process Begin(string arguments)
     {
-        UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true,
-    })!;
+        var start = new ProcessStartInfo(Debian.Find("ip")!, arguments)
+        {
+            UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true,
+        };
+        OwnBuild.Impose(start.Environment);
+        return Process.Start(start)!;
+    }
 }
