@@ -66,6 +66,12 @@ public sealed record SessionManagerStatus(
     /// </summary>
     public bool IsCacheFailing { get; init; }
 
+    /// <summary>
+    /// True if the node can't write to its <see cref="SessionsOptions.Folder"/>, or the disk has not answered for 10 seconds. The node tries
+    /// again, and serves all requests. If all nodes stop now, only the folders of other nodes have the sessions.
+    /// </summary>
+    public bool IsFolderFailing { get; init; }
+
     /// <summary>True if a load balancer can send requests: the node is alive, up, linked and not draining, and has all sessions.</summary>
     public bool IsReady => IsAlive && IsUp && IsTransferred && IsLinked && !IsDraining;
 }

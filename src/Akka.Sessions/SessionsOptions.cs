@@ -33,6 +33,17 @@ public class SessionsOptions
     public string? Secret { get; set; }
 
     /// <summary>
+    /// A folder on this node's own disk, in which its sessions and the shared keys outlive a stop of all nodes. The path is relative to the
+    /// content root. The files are encrypted with <see cref="Secret"/>. A crash of all nodes loses at most the last 2 seconds.
+    /// <value>Default: none.</value>
+    /// </summary>
+    /// <remarks>
+    /// The host doesn't start without a secret, with a backup cache, with a number in <c>akka.sessions.copies</c>, or if another process uses
+    /// the folder.
+    /// </remarks>
+    public string? Folder { get; set; }
+
+    /// <summary>
     /// The name of the actor system, if the application has none of its own. It is part of every address, so all nodes of a cluster
     /// need the same. The host doesn't start if a seed node has another. <value>Default: <c>sessions</c>; with <see cref="Nodes"/> the
     /// names of the application and its environment, such as <c>Shop-Production</c>.</value>
@@ -106,6 +117,7 @@ public class SessionsOptions
     {
         SystemName = NullIfEmpty(SystemName) ?? UsualSystemName;
         Nodes = NullIfEmpty(Nodes);
+        Folder = NullIfEmpty(Folder);
         HoconFile = NullIfEmpty(HoconFile);
         HoconSection = NullIfEmpty(HoconSection);
         Hocon = NullIfEmpty(Hocon);

@@ -5,8 +5,8 @@ namespace Akka.Sessions.Web.Health;
 
 /// <summary>
 /// Whether a load balancer may send requests here. If not, the description says what is missing. The node is only degraded if members are
-/// missing, unreachable or behind, settings differ, the cache fails, the memory is full everywhere, or each node is alone: no other node
-/// would serve better.
+/// missing, unreachable or behind, settings differ, the cache or the folder fails, the memory is full everywhere, or each node is alone:
+/// no other node would serve better.
 /// </summary>
 internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) : IHealthCheck
 {
@@ -31,6 +31,7 @@ internal sealed class ReadyCheck(ISessionManager manager, LoneNodes loneNodes) :
         if (status.Lagging.Count > 0)
             text.Add($"Commits do not get through to or from {Entry("lagging", string.Join(", ", status.Lagging))}.");
         if (status.IsCacheFailing) text.Add($"The cache {Entry("cache", "accepts no sessions")}.");
+        if (status.IsFolderFailing) text.Add($"The folder {Entry("folder", "can't be written")}.");
         if (loneNodes.SharedAddress is { } address)
             text.Add($"This node is alone {Entry("alone", $"beside others at {address}")}, and visitors lose their sessions between them: "
                 + "name all in AkkaSessions:Nodes.");

@@ -38,6 +38,9 @@ internal sealed record ClusterSummary(MemberId Member, string ContextName) : ISe
     /// <summary>Shows whether the sender belongs with the receiver; <see langword="null"/> from version 0.3.0 and earlier.</summary>
     public ClusterEvidence? Evidence { get; init; }
 
+    /// <summary>Lets the receiver decide about its folder; <see langword="null"/> from version 0.3.0 and earlier.</summary>
+    public FolderState? Folder { get; init; }
+
     /// <summary>
     /// Earlier releases don't get <see cref="Oldest"/>, because they would move into any cluster that they hear of. It is set while the
     /// receiver may belong to another cluster.

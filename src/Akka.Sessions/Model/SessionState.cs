@@ -130,6 +130,9 @@ internal sealed class SessionState : IEquatable<SessionState>
         return new(new(Merge(this, delta).ForgetContent(), delta), Content.After(stamp));
     }
 
+    /// <summary>Returns how long a stored session has been idle, by the wall clock.</summary>
+    public TimeSpan IdleAt(DateTimeOffset now) => LastAccessed is { } accessed && now > accessed ? now - accessed : TimeSpan.Zero;
+
     /// <summary>Returns the same content. Whoever writes to it next gets a higher stamp than this one.</summary>
     public SessionState After(Stamp stamp) => stamp.CompareTo(HighestStamp) <= 0
         ? this

@@ -43,6 +43,7 @@ internal sealed class SessionManager : ISessionManager
                 TransferShares = standing.Transfer.Shares,
                 Differences = standing.Differences,
                 IsCacheFailing = node.Backup is { IsFailing: true },
+                IsFolderFailing = Folder is { IsFailing: true },
             };
         }
     }
@@ -56,6 +57,17 @@ internal sealed class SessionManager : ISessionManager
 
     /// <summary>The cache in which sessions outlive all nodes; null for none. It is set before the first <see cref="Open"/>.</summary>
     public ISessionCache? Cache { get; set; }
+
+    /// <summary>The folder in which this node keeps its sessions; null for none. It is set before the first <see cref="Open"/>.</summary>
+    public SessionFolder? Folder
+    {
+        get;
+        set
+        {
+            field = value;
+            Keys.Restore(value?.Keys ?? []);
+        }
+    }
 
     /// <summary>
     /// Called with the name of each entry of the distributed cache that another node has written or removed; with <see langword="null"/>
@@ -86,6 +98,7 @@ internal sealed class SessionManager : ISessionManager
         node.Events.Open(_subscriptions);
         if (Cache is not null) node.KeepIn(Cache);
         Keys.Open(node);
+        Folder?.Follow(node.Shared, () => Keys.Known);
         node.Shared.Sessions.EntryWritten = EntryWritten;
         var isBack = _node is not null;
         if (_node is { } former) node.Shared.Leases.Follow(former.Shared.Leases);

@@ -83,8 +83,7 @@ internal sealed class SessionNode
     public string EndReason => ReasonOf(_shutdown);
 
     /// <summary>What the next life of this node takes over. Only to be read when this one has ended.</summary>
-    public RestartState RestartState =>
-        new(Counters, [.. Shared.Former, new PreviousIncarnation(Shared.Sessions, Shared.Contact)], Shared.IsDrained);
+    public RestartState RestartState => RestartState.After(Shared);
 
     /// <exception cref="SessionSettingsException">The actor system lacks something, or has sessions already.</exception>
     public static SessionNode Start(
@@ -108,7 +107,7 @@ internal sealed class SessionNode
             Counters = counters, Began = clock.GetTimestamp(),
             Watch = events,
             Awaited = listed is null ? null : "the node looks for its cluster",
-            Former = restartState?.Lives ?? [],
+            Former = restartState?.Lives ?? [], HasFolder = restartState is { HasFolder: true },
             MemberStateChanged = new TransferSpan(self).OnMemberState,
             IsDrained = restartState is { IsDrained: true }, Sessions = { Room = { Heap = new ProcessHeap() } },
             RunAside = static work => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false),

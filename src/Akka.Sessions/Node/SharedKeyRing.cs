@@ -36,6 +36,9 @@ internal sealed class SharedKeyRing : ISharedKeyRing
     private SessionNode Node => _node ?? throw new InvalidOperationException(
         "The nodes share the keys together with the sessions, which start with the host. Keys cannot be read or added before that.");
 
+    /// <summary>Takes the keys that the last process had. Call it before the node starts.</summary>
+    public void Restore(IEnumerable<string> keys) => _known = _known.Union(keys);
+
     /// <param name="node">The node to work with from now on.</param>
     public void Open(SessionNode node)
     {

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Akka.Sessions.Sessions;
 
-/// <summary>The sessions whose state is not in the cache yet. Any thread marks them, and one takes them.</summary>
+/// <summary>The sessions whose state is not in the backup cache or the folder yet. Any thread marks them, and one takes them.</summary>
 internal sealed class ChangedSessions
 {
     private readonly ConcurrentDictionary<SessionHandle, bool> _marked = new();

@@ -31,7 +31,7 @@ internal sealed class SessionHandles
 
     public MemoryBudget Room { get; } = new();
 
-    /// <summary>The sessions to write to the cache; null if there is none.</summary>
+    /// <summary>The sessions to write to the backup cache or the folder; null if there is neither.</summary>
     public ChangedSessions? Changes { get; set; }
 
     /// <summary>

@@ -10,6 +10,7 @@ internal sealed class ClusterNode : IAsyncDisposable
 {
     private readonly NodeRunner _runner;
     private readonly ILoggerFactory _loggers;
+    private readonly SessionFolder? _folder;
 
     private ClusterNode(NodeRunner runner, SessionManager manager, RecordedLog log, ILoggerFactory loggers)
     {
@@ -18,6 +19,7 @@ internal sealed class ClusterNode : IAsyncDisposable
         _loggers = loggers;
         Manager = manager;
         Keys = manager.Keys;
+        _folder = manager.Folder;
     }
 
     public ActorSystem System => _runner.System;
@@ -42,6 +44,8 @@ internal sealed class ClusterNode : IAsyncDisposable
         var config = NodeConfig.Read(options, Environment.CurrentDirectory);
         var manager = new SessionManager { Cache = cache };
         var settings = SessionSettingsReader.Read(config, options) with { Application = application };
+        if (options.Folder is { } folder)
+            manager.Folder = SessionFolder.Open(folder, new(["secret"], iterations: 1), new(settings, clock, loggers.CreateLogger("Akka.Sessions")));
         var source = new OwnedActorSystem(options.SystemName, config, loggers);
         var plan = new NodePlan(source, settings, returns ? Recovery.NewActorSystem : Recovery.None) { ProtocolVersion = protocolVersion };
         var runner = new NodeRunner(plan, manager, clock, loggers);
@@ -55,7 +59,7 @@ internal sealed class ClusterNode : IAsyncDisposable
         await _runner.StopRestartingAsync();
         ((ExtendedActorSystem)System).Abort();
         await System.WhenTerminated;
-        _loggers.Dispose();
+        await CloseAsync();
     }
 
     /// <summary>As the host does it: drained, out of the cluster, ended.</summary>
@@ -63,12 +67,18 @@ internal sealed class ClusterNode : IAsyncDisposable
     {
         await _runner.DrainAsync(timeout, CancellationToken.None);
         await _runner.LeaveAsync(served: Task.CompletedTask)!;
-        _loggers.Dispose();
+        await CloseAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
         await _runner.StopRestartingAsync();
         if (!System.WhenTerminated.IsCompleted) await CrashAsync();
+    }
+
+    private async Task CloseAsync()
+    {
+        if (_folder is not null) await _folder.DisposeAsync();
+        _loggers.Dispose();
     }
 }

@@ -41,6 +41,9 @@ internal sealed class SessionCluster : IAsyncDisposable
     /// <summary>What the nodes keep their sessions in from their next start on, beside their memory.</summary>
     public ISessionCache? Cache { get; set; }
 
+    /// <summary>Each node keeps its sessions in a folder below this one, which has its index as the name.</summary>
+    public string? Folders { get; private init; }
+
     public ClusterNode this[int index] => _nodes[index] ?? throw new InvalidOperationException($"Node {index} is not running.");
 
     public IEnumerable<ClusterNode> Running => _nodes.OfType<ClusterNode>();
@@ -54,9 +57,9 @@ internal sealed class SessionCluster : IAsyncDisposable
 
     /// <summary>All nodes at the same moment; returns when every one is ready.</summary>
     public static async Task<SessionCluster> StartAsync(
-        int size, string hocon = "", TimeProvider? clock = null, ISessionCache? cache = null)
+        int size, string hocon = "", TimeProvider? clock = null, ISessionCache? cache = null, string? folders = null, bool returns = false)
     {
-        var cluster = new SessionCluster(size, hocon, clock) { Cache = cache };
+        var cluster = new SessionCluster(size, hocon, clock, returns: returns) { Cache = cache, Folders = folders };
         for (var index = 0; index < size; index++) cluster.Start(index);
         await cluster.AllReadyAsync();
         return cluster;
@@ -94,6 +97,7 @@ internal sealed class SessionCluster : IAsyncDisposable
     {
         var own = string.Join('\n', NodeHocon(index), _hocon, hocon);
         var options = new SessionsOptions { SystemName = "test", HoconFile = HoconFiles.Tests, Hocon = own };
+        if (Folders is not null) options.Folder = Path.Combine(Folders, $"{index}");
         _network?.Open(index);
         return _nodes[index] = ClusterNode.Start(options, protocolVersion, clock ?? _clock, _returns, Cache, application);
     }

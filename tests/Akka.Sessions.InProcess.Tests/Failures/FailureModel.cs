@@ -200,5 +200,52 @@ internal static class FailureModel
         [
             "TombstoneTests.Beyond_the_bound_the_oldest_goes",
         ],
+        ["All nodes stop gracefully"] =
+        [
+            "FolderClusterTests.Nodes_that_stop_one_by_one_and_start_in_the_same_order_lose_nothing_and_bring_nothing_back",
+        ],
+        ["All nodes are killed, or the power fails"] =
+        [
+            "FullStopSeedsTests.Nothing_older_than_two_seconds_is_lost_and_nothing_that_had_ended_comes_back",
+        ],
+        ["The nodes start in any order"] =
+        [
+            "FolderRulesTests.The_latest_folder_goes_first_and_the_other_nodes_get_its_ends_before_they_merge_theirs",
+        ],
+        ["Some nodes don't start"] =
+        [
+            "FolderRulesTests.Fewer_than_half_of_the_nodes_never_resume_and_half_of_them_only_after_a_while",
+            "FolderRulesTests.Behind_a_name_the_folder_says_how_many_nodes_to_wait_for_until_there_may_be_fewer",
+        ],
+        ["A node has been off for more than 5 minutes while other nodes ran"] =
+        [
+            "FolderRulesTests.A_folder_returns_to_a_running_cluster_for_as_long_as_that_knows_the_ends",
+        ],
+        ["The nodes that ran last are missing at the start, or their folders are"] =
+        [
+            "FolderClusterTests.A_node_that_was_removed_and_has_returned_goes_on_writing_its_folder",
+        ],
+        ["A node without a folder starts first"] =
+        [
+            "FolderRulesTests.A_node_that_began_without_a_folder_outdates_no_folder_whatever_its_clock_says",
+            "FolderRulesTests.A_node_without_a_folder_stays_fresh_until_it_has_served_for_five_minutes",
+        ],
+        ["Two clusters ran apart for more than 5 minutes, until all nodes stopped"] =
+        [
+            "FolderRulesTests.Of_two_clusters_that_ran_until_the_stop_the_bigger_one_goes_first",
+            "FolderRulesTests.A_node_that_ran_apart_has_missed_the_ends_since_it_was_parted",
+        ],
+        ["A file is damaged or cut short"] =
+        [
+            "FolderWriterTests.A_file_that_is_cut_or_damaged_anywhere_gives_all_sessions_or_an_error_and_none",
+        ],
+        ["The disk is full"] =
+        [
+            "FolderWriterTests.A_full_disk_costs_the_sessions_in_the_folder_but_no_key_until_there_is_room_again",
+        ],
+        ["The disk turns read-only, or doesn't answer"] =
+        [
+            "FolderWriterTests.A_disk_that_turns_read_only_is_reported_with_what_to_do",
+        ],
     };
 }

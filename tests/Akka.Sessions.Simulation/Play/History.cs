@@ -59,6 +59,8 @@ internal sealed class History
     /// <summary>How often nobody kept any more what a member had missed.</summary>
     public int Holes { get; set; }
 
+    public int WarningsOfMissingFolders { get; set; }
+
     /// <summary>Told of every end by time.</summary>
     public Action<SessionId, SimulatedMember>? OnExpired { get; set; }
 

@@ -15,10 +15,10 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
     /// <param name="world">Where it lives.</param>
     /// <param name="id">Which.</param>
     /// <param name="clock">The machine's.</param>
-    /// <param name="former">The life of this process that was removed from the cluster, if there was one.</param>
+    /// <param name="restart">What an earlier life has left, if there was one.</param>
     /// <param name="settings">Those of the world unless told.</param>
     public SimulatedMember(
-        SimulatedWorld world, MemberId id, MemberClock clock, SimulatedMember? former = null, SessionSettings? settings = null)
+        SimulatedWorld world, MemberId id, MemberClock clock, RestartState? restart = null, SessionSettings? settings = null)
     {
         _world = world;
         _mailboxes = new(world.Random);
@@ -26,7 +26,7 @@ internal sealed class SimulatedMember : IManagerPort, ISessionPort, IOffersPort
         Clock = clock;
         Shared = new(id)
         {
-            Former = former is null ? [] : [.. former.Shared.Former, new(former.Shared.Sessions, former.Shared.Contact)],
+            Former = restart?.Lives ?? [], HasFolder = restart is { HasFolder: true },
             MemberStateChanged = standing => ReadySince = standing.IsReady ? ReadySince ?? world.Time.Now : null,
         };
         settings ??= world.Settings;

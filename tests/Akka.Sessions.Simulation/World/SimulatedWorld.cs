@@ -94,12 +94,22 @@ internal sealed class SimulatedWorld
         Cluster.Join(node.Life);
     }
 
+    /// <summary>Starts a process that keeps its sessions in a folder, and has found these there.</summary>
+    public SimulatedMember StartWithFolder(SimulatedNode node, MemberClock clock, StoredSessions? stored)
+    {
+        var id = new MemberId(node.Address, (Random.Next() << 12) | ++_lives);
+        node.Life = new SimulatedMember(this, id, clock, RestartState.FromFolder(stored));
+        Trace.Note(id, $"starts with {stored?.LiveCount} sessions of {stored?.Summary.WrittenAt:HH:mm:ss.fff}");
+        Cluster.Join(node.Life);
+        return node.Life;
+    }
+
     /// <summary>The process of a life that was removed goes on with another, and takes its sessions along.</summary>
     public void Return(SimulatedNode node, SimulatedMember former)
     {
         former.End();
         var id = new MemberId(node.Address, (Random.Next() << 12) | ++_lives);
-        node.Life = former.Next = new SimulatedMember(this, id, former.Clock, former);
+        node.Life = former.Next = new SimulatedMember(this, id, former.Clock, RestartState.After(former.Shared));
         Trace.Note(
             id, $"goes on with what {NameOf(former.Id)} held, in contact last at {former.Shared.Contact?.At.Uptime.TotalSeconds:0.000} s");
         Cluster.Join(node.Life);

@@ -38,6 +38,7 @@ internal sealed class MemberLog(MemberId member, Trace trace, History history) :
 {
     private const int LeftBehind = 2051;
     private const int BatchesGone = 2031;
+    private const int FoldersMissing = 2053;
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
@@ -49,6 +50,7 @@ internal sealed class MemberLog(MemberId member, Trace trace, History history) :
     {
         if (eventId.Id == LeftBehind) history.LeftBehind.Add(member);
         if (eventId.Id == BatchesGone) history.Holes++;
+        if (eventId.Id == FoldersMissing) history.WarningsOfMissingFolders++;
         if (logLevel < LogLevel.Error && !trace.IsOn) return;
         var text = formatter(state, exception);
         if (logLevel >= LogLevel.Error) history.Errors.Add($"{member} logged: {text} {exception}");

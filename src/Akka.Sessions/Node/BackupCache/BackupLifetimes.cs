@@ -14,11 +14,7 @@ internal static class BackupLifetimes
     /// <summary>Whether a session is over that the cache still has. Not every cache removes old entries by itself.</summary>
     public static bool IsOver(SessionState stored, TimeSpan defaultIdleTimeout, DateTimeOffset now) =>
         SessionAge.UntilAbsoluteEndOf(stored, now) <= TimeSpan.Zero
-        || ((stored.IdleTimeout?.Value ?? defaultIdleTimeout) is var idle && idle >= TimeSpan.Zero && IdleFor(stored, now) >= idle);
-
-    /// <summary>How long a session that was found in the cache has been idle.</summary>
-    public static TimeSpan IdleFor(SessionState stored, DateTimeOffset now) =>
-        stored.LastAccessed is { } accessed && now > accessed ? now - accessed : TimeSpan.Zero;
+        || ((stored.IdleTimeout?.Value ?? defaultIdleTimeout) is var idle && idle >= TimeSpan.Zero && stored.IdleAt(now) >= idle);
 
     /// <summary>Whether the session was used since the last check, and its turn has come.</summary>
     /// <param name="id">The session. Different sessions have their turns at different times.</param>

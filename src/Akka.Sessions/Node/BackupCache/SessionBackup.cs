@@ -56,7 +56,7 @@ internal sealed class SessionBackup
             // The last access may have been timed by the clock of another node.
             if (Array.Exists(pieces, piece => BackupLifetimes.IsOver(piece.State, settings.IdleTimeout, now - settings.MaxClockSkew)))
                 return new(IsCertain: true, []);
-            return new(IsCertain: true, Array.ConvertAll(pieces, piece => piece with { IdleFor = BackupLifetimes.IdleFor(piece.State, now) }));
+            return new(IsCertain: true, Array.ConvertAll(pieces, piece => piece with { IdleFor = piece.State.IdleAt(now) }));
         }
         catch (WireFormatException unreadable)
         {

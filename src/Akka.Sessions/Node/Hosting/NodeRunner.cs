@@ -65,7 +65,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     public Task WhenFailed => _failed.Task;
 
     /// <exception cref="SessionSettingsException">The actor system does not start; the message says where and why.</exception>
-    public void Start() => Begin(place: null, restartState: null);
+    public void Start() => Begin(place: null, manager.Folder?.TakeRestartState());
 
     /// <summary>Starts no other actor system from now on. Returns false if the node is stopping already.</summary>
     public bool BeginStopping()
@@ -125,7 +125,8 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
             if (plan.Source is OwnedActorSystem) node.Shared.ForeignClusterMet = member => LeaveForeignCluster(node, member);
             lock (_gate)
             {
-                _life ??= new(plan.Recovery, LifecycleTimeouts.Of(plan.Settings, node.ClusterSettings.SeedNodeTimeout));
+                var folder = restartState?.Lives.OfType<StoredSessions>().FirstOrDefault()?.Summary;
+                _life ??= new(plan.Recovery, LifecycleTimeouts.Of(plan.Settings, node.ClusterSettings.SeedNodeTimeout), folder);
                 _life.OnStarted(ClusterSummary.Of(node.Self, plan.Settings), list, clock.GetUptime());
                 (System, Node) = (system, node);
                 Publish();
@@ -180,10 +181,7 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
     private void Publish()
     {
         manager.WillRestart = _life.WillRestart;
-        var (shared, wasExpecting) = (Node.Shared, Node.Shared.IsExpecting);
-        (shared.Awaited, shared.Missing, shared.MayLackSessions) = _life.Absences;
-        // The manager decides about readiness after each message.
-        if (wasExpecting && !shared.IsExpecting) Node.Actor.Tell(Signal.Wake, ActorRefs.NoSender);
+        if (_life.PublishTo(Node.Shared)) Node.Actor.Tell(Signal.Wake, ActorRefs.NoSender);
     }
 
     private void Perform(NodeStep step, ActorSystem system, SessionNode node, Exception? cause)
@@ -276,8 +274,8 @@ internal sealed class NodeRunner(NodePlan plan, SessionManager manager, TimeProv
 
     private ListedNodes ListOf(NodeEndpoint? place, Address self) => place switch
     {
-        { IsAlone: true } => ListedNodes.Of([self.ToString()]),
-        { Nodes: { } nodes } => new(plan.List!.Entries, nodes) { MayGrow = place.MayGrow },
+        { IsAlone: true } => ListedNodes.Of([self.ToString()]) with { IsComplete = true },
+        { Nodes: { } nodes } => new(plan.List!.Entries, nodes) { MayGrow = place.MayGrow, IsComplete = !plan.List.MayChange },
         _ => ListedNodes.Of(plan.Source.SeedNodes) with { IsLeftToAkka = plan is { Source: BorrowedActorSystem, Recovery: Recovery.None } },
     };
 

@@ -44,6 +44,7 @@ internal sealed class SessionsHostedService(
         // Not injected by the constructor: what encrypts the cache's entries may need the manager first.
         if (!places.Start.IsByTool) manager.Cache = services.GetService<ISessionCache>();
         var plan = !places.Start.IsByTool && GivenSystem() is { } given ? await PlanOnAsync(given) : await PlanOwnAsync(cancellationToken);
+        if (options.Value.Folder is { } folder && !places.Start.IsByTool) manager.Folder = OpenFolder(folder, plan.Settings);
         var runner = new NodeRunner(plan with { Keys = new(services.GetService<ISharedKeys>(), _log) }, manager, clock, loggers);
         runner.Start();
         (_plan, _runner) = (plan, runner);
@@ -82,6 +83,7 @@ internal sealed class SessionsHostedService(
         if (_leaving is not null) await GracefulShutdown.IsDoneAsync(_leaving.WaitAsync(cancellationToken));
         else if (_runner is not null) await _runner.Node.StopAsync();
         _signals?.Dispose();
+        if (manager.Folder is { } folder) await folder.DisposeAsync();
     }
 
     /// <summary>Also ends everything if the host was never stopped.</summary>
@@ -89,6 +91,21 @@ internal sealed class SessionsHostedService(
     {
         _signals?.Dispose();
         if (Interlocked.Exchange(ref _runner, null) is { } runner) await runner.DisposeAsync();
+        if (manager.Folder is { } folder) await folder.DisposeAsync();
+    }
+
+    private SessionFolder OpenFolder(string path, SessionSettings settings)
+    {
+        var (secrets, _) = SecretList.Read(options.Value.Secret);
+        var obstacle = secrets.Length == 0
+            ? $"{ClusterSecret.Setting}, which encrypts the files, is not. {SecretList.HowToMake}"
+            : manager.Cache is not null ? "the sessions are also kept in a backup cache. Use only one of the two."
+            : settings.Copies != SessionSettings.AllCopies
+                ? $"{SessionSettings.Section}.copies is {settings.Copies}. A folder needs \"all\", because a node doesn't hear of the end "
+                    + "of a session that it no longer holds. With a number of copies, use a backup cache."
+                : null;
+        if (obstacle is not null) throw new SessionSettingsException($"{FolderRefusals.Setting} is set, but {obstacle}");
+        return SessionFolder.Open(Path.GetFullPath(path, environment.ContentRootPath), new(secrets), new(settings, clock, _log));
     }
 
     // The application's actor system goes on, unless a signal has come that ends it.
@@ -148,6 +165,7 @@ internal sealed class SessionsHostedService(
     // answered, and the first request after a start reads the files while the processor is busy.
     private SessionSettings KeptInDevelopment(SessionSettings settings)
     {
+        if (options.Value.Folder is not null) return settings;
         if (!environment.IsDevelopment() || places.Start.Starter is not null || manager.Cache is not null) return settings;
         if (services.GetService<IDevelopmentCache>() is not { } cache || cache.Open() is not { } folder) return settings;
         manager.Cache = manager.Keys.Cache = cache;

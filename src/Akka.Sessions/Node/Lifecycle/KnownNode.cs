@@ -79,6 +79,9 @@ internal sealed record ListedNodes(IReadOnlyList<string> Entries, IReadOnlyList<
     /// <summary>Akka.NET joins these nodes by itself, and the application doesn't want any other node to start a cluster.</summary>
     public bool IsLeftToAkka { get; init; }
 
+    /// <summary>No other nodes than these can be members. Seed nodes and names don't say that.</summary>
+    public bool IsComplete { get; init; }
+
     /// <summary>Some addresses were found behind a name. Such an address may belong to another application by now.</summary>
     public bool IsBehindName => Addresses.Any(address => !Entries.Contains(PlaceOf(address), StringComparer.Ordinal));
 
@@ -107,4 +110,10 @@ internal sealed record OwnCluster(MemberId? Oldest, IReadOnlyList<MemberId> Hold
 
     /// <inheritdoc cref="ClusterSummary.IsBringing"/>
     public bool IsBringing { get; init; }
+
+    /// <inheritdoc cref="MemberState.IsWhole"/>
+    public bool IsWhole { get; init; }
+
+    /// <summary>The time by this node's wall clock.</summary>
+    public DateTimeOffset WallTime { get; init; } = DateTimeOffset.UnixEpoch;
 }

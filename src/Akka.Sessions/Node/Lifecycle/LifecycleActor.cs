@@ -32,7 +32,7 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
     private readonly HashSet<string> _probing = new(StringComparer.Ordinal);
     private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
     private ClusterEvent.CurrentClusterState _state = Cluster.Cluster.Get(Context.System).State;
-    private (MemberId? Oldest, bool IsReady) _announced;
+    private (MemberId? Oldest, bool IsReady, bool HasEnds) _announced;
     private (string? Reason, TimeSpan Since) _awaited;
     private Task _refreshing = Task.CompletedTask;
     private TimeSpan _nextAsk;
@@ -48,6 +48,7 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
         Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TimeSpan.Zero, KnownNodes.ProbeInterval);
+        _ = node.Shared.WhenWhole.PipeTo(Self, success: () => Tick.Instance);
     }
 
     protected override void PostStop()
@@ -140,10 +141,10 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
     // Nodes that wait for this one needn't wait until they ask again.
     private void Announce(NodeLifecycle life, OwnCluster here)
     {
-        if (_announced == (here.Oldest, here.IsReady)) return;
-        _announced = (here.Oldest, here.IsReady);
-        if (here.Oldest is null) return;
-        foreach (var other in life.Nodes.Ours(Now).Where(other => !other.Card!.IsReady))
+        var before = _announced;
+        _announced = (here.Oldest, here.IsReady, life.Folder.State.Ends is not null);
+        if (_announced == before || here.Oldest is null) return;
+        foreach (var other in life.Nodes.Ours(Now).Where(other => other.Card is { IsReady: false } or { Folder.Ends.IsFresh: true }))
             Context.ActorSelection($"{other.Address}/user/{Name}").Tell(life.CardOf(here));
     }
 
@@ -165,11 +166,13 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
             isIn ? ClusterMembers.IdOf(holders[^1].UniqueAddress) : null,
             [.. holders.Select(member => ClusterMembers.IdOf(member.UniqueAddress))],
             _state.Members.Select(member => member.Address.ToString()).ToHashSet(StringComparer.Ordinal),
-            shared.Sessions.LiveCount + shared.Former.Sum(life => life.Sessions.LiveCount))
+            shared.Sessions.LiveCount + shared.Former.Sum(life => life.LiveCount))
         {
             Reachable = [.. holders.Except(_state.Unreachable).Where(Stays).Select(member => member.Address.ToString())],
             IsReady = shared.MemberState.IsReady,
             IsBringing = shared.Former.Count > 0 || shared.MemberState.HasWhatOthersLack,
+            IsWhole = shared.MemberState.IsWhole,
+            WallTime = node.Clock.GetUtcNow(),
         };
     }
 

@@ -6,7 +6,8 @@ namespace Akka.Sessions.Lifecycle;
 /// </summary>
 /// <param name="recovery">How the node comes back when its actor system has ended.</param>
 /// <param name="timeouts">How long it waits for nodes that don't answer.</param>
-internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeouts)
+/// <param name="folder">What its folder has; null if there is nothing.</param>
+internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeouts, FolderSummary? folder = null)
 {
     /// <summary>How many actor systems in a row may fail before the node gives up.</summary>
     public const int Attempts = 10;
@@ -35,6 +36,9 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
     /// <summary>What this node knows of the other nodes.</summary>
     public KnownNodes Nodes { get; } = new(timeouts);
 
+    /// <summary>Decides whether the sessions in the folder return.</summary>
+    public FolderRules Folder { get; } = new(folder, timeouts);
+
     /// <summary>The other nodes that this node waits for, or serves without.</summary>
     public Absences Absences { get; private set; } = Absences.WithoutCluster;
 
@@ -51,6 +55,7 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
         (_join, _readiness, _merge) = (new(Nodes, now, _destination), new(Nodes, timeouts, now), new(Nodes));
         (Stage, _startedAt, _destination) = (IsStopping ? NodeStage.Draining : NodeStage.Joining, now, []);
         Absences = Absences.WithoutCluster;
+        Folder.BeginLife();
     }
 
     /// <summary>Called when another actor system could not be started.</summary>
@@ -59,12 +64,14 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
     /// <summary>Called each second, and after all news of the cluster or of another node.</summary>
     public NodeStep? Decide(OwnCluster here, TimeSpan now)
     {
+        Folder.Decide(Nodes, here, now);
         if (Stage is not (NodeStage.Joining or NodeStage.Ready)) return null;
         Nodes.OnCluster(here, now);
         if (here.Addresses.Count == 0) return SeekCluster(now);
         _join = null;
         if (here.IsReady) Stage = NodeStage.Ready;
         Absences = _readiness.AbsencesOf(here, hasBeenReady: Stage is NodeStage.Ready, now);
+        if (Folder.Awaited is { } awaited) Absences = Absences with { Awaited = awaited };
         if (_merge.Destination(here, now) is not { } destination) return null;
         if (recovery is Recovery.None) return new NodeStep.StayApart(destination[0]);
         _destination = destination;
@@ -111,10 +118,19 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
         return Restart(isMoving || cause is EndCause.Removed || now - _startedAt >= Success ? 0 : Failures + 1);
     }
 
+    /// <summary>Tells the manager what was decided. Returns true if the manager has been waiting for that, and must be woken.</summary>
+    public bool PublishTo(SharedNodeState shared)
+    {
+        var isNews = (shared.IsExpecting && Absences.Awaited is null) || (shared.FolderVerdict is null && Folder.Verdict is not null);
+        (shared.Awaited, shared.Missing, shared.MayLackSessions) = Absences;
+        (shared.FolderVerdict, shared.KnownEnds) = (Folder.Verdict, Folder.State.Ends);
+        return isNews;
+    }
+
     /// <summary>Returns what this node tells other nodes about itself.</summary>
     public ClusterSummary CardOf(OwnCluster here)
     {
-        var card = Nodes.Self with { Evidence = Nodes.Evidence, Sessions = here.Sessions, IsBringing = here.IsBringing };
+        var card = Nodes.Self with { Evidence = Nodes.Evidence, Sessions = here.Sessions, IsBringing = here.IsBringing, Folder = Folder.State };
         // From the moment of the decision, so that no other node starts a cluster as well.
         if (here.Addresses.Count == 0 && _join is { HasFounded: true }) return card with { Oldest = card.Member, Members = 1 };
         return card with

@@ -95,11 +95,17 @@ internal sealed record LifecycleTimeouts(TimeSpan Long, TimeSpan FirstSeed)
     /// <summary>For a node that doesn't answer, if most other nodes do.</summary>
     public TimeSpan Short => Long < Usual ? Long : Usual;
 
+    /// <inheritdoc cref="Returning.SurelyRemembered"/>
+    public TimeSpan Remembered { get; init; } = Long * 2;
+
     /// <summary>
     /// A node can bring back its sessions within half of the retention of tombstones. If it finds nobody within a quarter, it starts a
     /// cluster, and keeps its sessions.
     /// </summary>
     public static LifecycleTimeouts Of(SessionSettings settings, TimeSpan seedNodeTimeout) => new(
         settings.TombstoneRetention / 4 > Closed ? settings.TombstoneRetention / 4 : Closed,
-        seedNodeTimeout < Closed ? seedNodeTimeout : Closed);
+        seedNodeTimeout < Closed ? seedNodeTimeout : Closed)
+    {
+        Remembered = Returning.SurelyRemembered(settings),
+    };
 }

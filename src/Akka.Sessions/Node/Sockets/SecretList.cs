@@ -7,9 +7,9 @@ internal static partial class SecretList
 {
     public const int LeastLength = 20;
     public const int MostSecrets = 3;
+    public const string HowToMake = "Make one with `openssl rand -hex 16`, or with `New-Guid` in PowerShell.";
 
     private const string None = "none";
-    private const string HowToMake = "Make one with `openssl rand -hex 16`, or with `New-Guid` in PowerShell.";
 
     /// <summary>Returns the secrets in their order, and whether nodes without a secret may connect.</summary>
     /// <exception cref="SessionSettingsException">The text is no list of secrets.</exception>

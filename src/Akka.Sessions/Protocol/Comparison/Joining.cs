@@ -8,9 +8,10 @@ namespace Akka.Sessions.Comparison;
 /// <param name="comparisons">Gets the shares.</param>
 /// <param name="streams">Start where the others were.</param>
 /// <param name="completeness">Whether this member has all sessions.</param>
-/// <param name="completed">Called once, when all sessions are here.</param>
+/// <param name="completed">Called once, when all sessions are here, with the verdict on the folder that they were got by.</param>
 internal sealed class Joining(
-    GroupContext group, Comparisons comparisons, MemberStreams streams, Completeness completeness, Action completed) : GroupPart(group)
+    GroupContext group, Comparisons comparisons, MemberStreams streams, Completeness completeness, Action<FolderVerdict?> completed)
+    : GroupPart(group)
 {
     // With two, the other member builds a page of one share while this one merges a page of the other share. More would only pile up pages.
     private const int SharesPerMember = 2;
@@ -60,11 +61,14 @@ internal sealed class Joining(
     public void ContinueTransfer()
     {
         if (!(View.TryFind(Self, out var self) && self.Phase is MemberPhase.Up)) return;
+        // Before it merges its folder, this member must get the ends that the folder has missed. The verdict says who has them.
+        var verdict = Shared.FolderVerdict;
+        if (verdict is null && Shared.Former is [StoredSessions, ..]) return;
         if (!_hasBegun && !TryBegin()) return;
         foreach (var share in _shares) share.Conclude(View);
-        foreach (var share in _shares) Ask(share);
+        foreach (var share in _shares) Ask(share, verdict?.Sources ?? []);
         if (completeness.IsTransferred) NoteWhole();
-        else if (Array.TrueForAll(_shares, share => share.IsIn)) Complete();
+        else if (Array.TrueForAll(_shares, share => share.IsIn)) Complete(verdict);
     }
 
     private bool TryBegin()
@@ -80,19 +84,20 @@ internal sealed class Joining(
     private void NoteWhole() =>
         Sessions.Buckets.Complete(Sessions.Buckets.Ours.Except(BucketSet.Of(_shares.SelectMany(share => share.Missing))));
 
-    private void Ask(TransferShare share)
+    private void Ask(TransferShare share, IReadOnlyList<MemberId> sources)
     {
-        if (share.IsIn || comparisons.Exchanges.IsOpen(share) || MemberFor(share) is not { } member) return;
+        if (share.IsIn || comparisons.Exchanges.IsOpen(share) || MemberFor(share, sources) is not { } member) return;
         Log.AskingForShare(member, share.Index, _shares.Length, share.Pages > 0);
         comparisons.Begin(member, share);
     }
 
     // Full members are more likely to have all sessions than those that have just come. So a share rather waits for a full one.
-    private MemberId? MemberFor(TransferShare share)
+    private MemberId? MemberFor(TransferShare share, IReadOnlyList<MemberId> sources)
     {
         var exchanges = comparisons.Exchanges;
+        var mayAskAny = sources.All(share.WasComparedWith);
         var best = View.ReachableOthers
-            .Where(member => Holders.IsMet(member.Id) && !share.WasComparedWith(member.Id))
+            .Where(member => Holders.IsMet(member.Id) && !share.WasComparedWith(member.Id) && (mayAskAny || sources.Contains(member.Id)))
             .OrderBy(member => exchanges.IsSilent(member.Id))
             .ThenByDescending(member => Placement.IsEverywhere ? 0 : share.Missing.Count(bucket => Placement.Holds(member.Id, bucket)))
             .ThenByDescending(member => member.CountsInMajority)
@@ -102,7 +107,7 @@ internal sealed class Joining(
         return best is { } member && exchanges.CountWith(member) < SharesPerMember ? best : null;
     }
 
-    private void Complete()
+    private void Complete(FolderVerdict? verdict)
     {
         completeness.IsTransferred = true;
         NoteWhole();
@@ -110,7 +115,7 @@ internal sealed class Joining(
         var progress = Progress;
         Log.Transferred(progress.Shares, progress.Pages, progress.Bytes, Sessions.LiveCount);
         comparisons.OnTransferred();
-        completed();
+        completed(verdict);
     }
 
     // Returns each stream's lowest cursor among the members that gave a share; 0 if one doesn't know it. What is above is repaired.

@@ -25,11 +25,21 @@ internal static partial class Log
     public static partial void AskingForShare(this ILogger log, MemberId member, int share, int shares, bool resumed);
 
     [LoggerMessage(2050, LogLevel.Information,
-        "Merged {Brought} sessions that this node had before it was removed from the cluster. It has {Sessions} live sessions now")]
+        "Merged {Brought} sessions that this node had before it was removed or restarted. It has {Sessions} live sessions now")]
     public static partial void Brought(this ILogger log, int brought, int sessions);
 
     [LoggerMessage(2051, LogLevel.Warning,
         "Dropped {Sessions} sessions that this node had before it was removed from the cluster. It was out of touch for more than {Limit}, "
         + "half of akka.sessions.tombstone-retention ({Retention}), so the others may have forgotten which of them ended")]
     public static partial void LeftBehind(this ILogger log, int sessions, TimeSpan limit, TimeSpan retention);
+
+    [LoggerMessage(2052, LogLevel.Information,
+        "Dropped the {Sessions} sessions in the folder, which was last written at {WrittenAt:u}. The cluster has run without this node for "
+        + "more than {Limit}, half of akka.sessions.tombstone-retention. This node has the cluster's sessions instead")]
+    public static partial void FolderOutdated(this ILogger log, int sessions, DateTimeOffset writtenAt, TimeSpan limit);
+
+    [LoggerMessage(2053, LogLevel.Warning,
+        "The cluster resumes with the sessions of {WrittenAt:u}, without the folders of {Missing} nodes. If such a node ran later than "
+        + "that, its changes are missing, and sessions that it has ended are valid again")]
+    public static partial void FoldersMissing(this ILogger log, DateTimeOffset writtenAt, int missing);
 }

@@ -1,9 +1,9 @@
 namespace Akka.Sessions.Comparison;
 
 /// <summary>
-/// Lets a node that was removed, and has come back in the same process, keep its sessions. When all sessions of the others have arrived,
-/// and before this node is ready, it merges those of its earlier lives. The others get what they lack by comparing. Guests are not
-/// compared, so they get it in batches.
+/// Lets a node keep its sessions if it was removed and has come back, or was restarted with a folder. When all sessions of the others have
+/// arrived, and before this node is ready, it merges those of its earlier lives. The others get what they lack by comparing. Guests are
+/// not compared, so they get it in batches.
 /// </summary>
 internal sealed class Returning(
     GroupContext group, HeldSessions held, Equality equality, MemberStreams streams, Completeness completeness, Publisher publisher)
@@ -14,8 +14,9 @@ internal sealed class Returning(
     private readonly ContactWatch _contact = new(
         SurelyRemembered(group.Node.Settings),
         group.Node.Settings.Replication.AnnounceInterval,
-        group.Node.Shared.Former.Select(life => life.Contact).OfType<LastContact>());
+        group.Node.Shared.FormerContacts);
 
+    private readonly TimeProvider _clock = group.Node.Clock;
     private IEnumerator<SessionPiece>? _brought;
     private int _broughtCount;
 
@@ -36,10 +37,13 @@ internal sealed class Returning(
         Shared.Contact = _contact.Last;
     }
 
-    public void MergeFormerLives()
+    public void MergeFormerLives(FolderVerdict? verdict)
     {
         if (Shared.Former.Count == 0) return;
-        _brought = ToBring(Shared.Former, Moment).GetEnumerator();
+        var moment = Moment;
+        _brought = Shared.Former
+            .SelectMany(life => life is StoredSessions folder ? ToBring(folder, verdict!) : ToBring((PreviousIncarnation)life, moment))
+            .GetEnumerator();
         MergeNext();
     }
 
@@ -73,17 +77,22 @@ internal sealed class Returning(
     /// </summary>
     public static TimeSpan SurelyRemembered(SessionSettings settings) => settings.TombstoneRetention / 2;
 
-    private IEnumerable<SessionPiece> ToBring(IReadOnlyList<PreviousIncarnation> lives, Moment moment)
+    private IEnumerable<SessionPiece> ToBring(PreviousIncarnation life, Moment moment)
     {
         var limit = SurelyRemembered(Settings);
-        foreach (var life in lives)
-        {
-            var isWhole = life.MayReturnWhole(View, moment, limit);
-            if (!isWhole && life.Sessions.LiveCount > 0) Log.LeftBehind(life.Sessions.LiveCount, limit, Settings.TombstoneRetention);
-            var unconfirmed = life.Sessions.Unconfirmed.BySession(life.Sessions);
-            foreach (var whole in life.ToBring(isWhole).Select(handle => handle.WholeAt(Moment.Uptime)))
-                yield return whole with { State = UnconfirmedWrites.SetBack(whole.State, unconfirmed[whole.Id]) };
-        }
+        var isWhole = life.MayReturnWhole(View, moment, limit);
+        if (!isWhole && life.LiveCount > 0) Log.LeftBehind(life.LiveCount, limit, Settings.TombstoneRetention);
+        var unconfirmed = life.Sessions.Unconfirmed.BySession(life.Sessions);
+        return life.ToBring(isWhole)
+            .Select(handle => handle.WholeAt(Moment.Uptime))
+            .Select(whole => whole with { State = UnconfirmedWrites.SetBack(whole.State, unconfirmed[whole.Id]) });
+    }
+
+    private IEnumerable<SessionPiece> ToBring(StoredSessions folder, FolderVerdict verdict)
+    {
+        if (!verdict.IsRecent && folder.LiveCount > 0) Log.FolderOutdated(folder.LiveCount, folder.Summary.WrittenAt, SurelyRemembered(Settings));
+        if (verdict.MissingFolders > 0) Log.FoldersMissing(folder.Summary.WrittenAt, verdict.MissingFolders);
+        return folder.ToBring(verdict.IsRecent, _clock);
     }
 
     // A limited number at a time, so that everything else goes on meanwhile. The idle time of each session is taken now, not at the start.

@@ -25,7 +25,7 @@ internal sealed class Lookups : GroupPart
         (_held, _streams, _completeness, _publisher, _validator) = (held, streams, completeness, publisher, validator);
         _searches = new(Settings.Lookup.Limits, CandidatesFor, Ask);
         _tokenWaits = new(group, streams);
-        _away = new(Returning.SurelyRemembered(Settings), Shared.Former.Select(life => life.Contact).OfType<LastContact>(), Moment);
+        _away = new(Returning.SurelyRemembered(Settings), Shared.FormerContacts, Moment);
     }
 
     /// <summary>The number of searches for which nobody was asked, because there were too many.</summary>

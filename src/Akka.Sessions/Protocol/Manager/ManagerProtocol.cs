@@ -51,7 +51,7 @@ internal sealed class ManagerProtocol
         }
         catch (WireFormatException e)
         {
-            if (message is not DigestAnswer page || Group.IsTransferred) _members.SenderValidator.RefuseUnreadable(message, e);
+            if (message is not DigestAnswer page || Group.Completeness.IsTransferred) _members.SenderValidator.RefuseUnreadable(message, e);
             else if (_members.SenderValidator.Refuse()) _node.Log.PageUnreadable(page.Index, page.Member, e);
         }
         catch (Exception e)
@@ -59,7 +59,8 @@ internal sealed class ManagerProtocol
             _node.Log.MessageFailed(message.GetType().Name, e);
         }
 
-        if (Group.HasAllThereIs != Shared.MemberState.IsTransferred) PublishMemberState();
+        var (now, shown) = (Group.Completeness, Shared.MemberState);
+        if (now.HasAllThereIs != shown.IsTransferred || now.IsWhole != shown.IsWhole) PublishMemberState();
         if (_isWaking || Group.Waiting == 0) return;
         // Waiting requests are looked at more often than announcements are sent.
         _isWaking = true;
@@ -126,10 +127,10 @@ internal sealed class ManagerProtocol
     // Shows the state of this member to all threads of the node.
     private void PublishMemberState()
     {
-        var standing = new MemberState(_members.View, _members.IsUp, Group.HasAllThereIs, _members.IsLinked(Shared.Counted))
+        var standing = new MemberState(_members.View, _members.IsUp, Group.Completeness.HasAllThereIs, _members.IsLinked(Shared.Counted))
         {
             IsOldest = _members.IsOldest, Placement = _members.Placement, Transfer = Group.Progress, Differences = _members.Differences,
-            HasWhatOthersLack = Group.HasWhatOthersLack,
+            IsWhole = Group.Completeness.IsWhole, HasWhatOthersLack = Group.Completeness.HasWhatOthersLack,
         };
         if (standing == Shared.MemberState) return;
         if (standing.IsReady != Shared.MemberState.IsReady) LogReadiness(standing);

@@ -7,7 +7,6 @@ namespace Akka.Sessions.Manager;
 internal sealed class SessionGroup
 {
     private readonly GroupContext _surroundings;
-    private readonly Completeness _completeness;
     private readonly HeldSessions _held;
     private readonly Repairs _repairs;
     private readonly Publisher _publisher;
@@ -33,25 +32,25 @@ internal sealed class SessionGroup
     public SessionGroup(GroupContext group, SessionContext sessions, Offers offers, SenderValidator validator)
     {
         _surroundings = group;
-        _completeness = new(Shared);
+        Completeness = new(Shared);
         _held = new(group.Port, sessions, group.Node.Log, NameOf, OnArrived);
-        Streams = new(group, _completeness, moved: inbox => _lookups!.OnCursor(inbox));
+        Streams = new(group, Completeness, moved: inbox => _lookups!.OnCursor(inbox));
         _repairs = new(group, Streams, offers);
-        _publisher = new(group, Streams, offers, _completeness);
+        _publisher = new(group, Streams, offers, Completeness);
         _batches = new(group, Streams, _repairs, _held, validator, isSought: id => _lookups!.OnPassing(id));
         _reports = new(group, Streams, _repairs, _publisher);
         var equality = new Equality();
         _lost = new(group, Streams, _batches, equality, () => _publisher.Counted, lost: () => _lookups!.OnBatchesLost());
-        _comparisons = new(group, _held, _completeness, _publisher, Streams, equality, OnCompared);
-        _returning = new(group, _held, equality, Streams, _completeness, _publisher);
-        _joining = new(group, _comparisons, Streams, _completeness, OnTransferred);
+        _comparisons = new(group, _held, Completeness, _publisher, Streams, equality, OnCompared);
+        _returning = new(group, _held, equality, Streams, Completeness, _publisher);
+        _joining = new(group, _comparisons, Streams, Completeness, OnTransferred);
         _handingOver = new(group, _comparisons, _held);
-        _lookups = new(group, _held, Streams, _completeness, _publisher, validator);
+        _lookups = new(group, _held, Streams, Completeness, _publisher, validator);
         _listings = new(group);
         _expiry = new(group, _held);
         _cleanup = new(group, _held, Streams);
         _waits = new(group.Port, _held, _lookups, _expiry, _cleanup);
-        _leases = new(group, Streams, _completeness);
+        _leases = new(group, Streams, Completeness);
         _partitions = new(group, _held, _publisher);
     }
 
@@ -70,14 +69,7 @@ internal sealed class SessionGroup
     /// <summary>The number of requests that wait for other members.</summary>
     public int Waiting => _lookups.Waiting + _listings.Waiting + _expiry.Voting + _publisher.Waiting;
 
-    /// <inheritdoc cref="Completeness.IsTransferred"/>
-    public bool IsTransferred => _completeness.IsTransferred;
-
-    /// <inheritdoc cref="Completeness.HasAllThereIs"/>
-    public bool HasAllThereIs => _completeness.HasAllThereIs;
-
-    /// <inheritdoc cref="Completeness.HasWhatOthersLack"/>
-    public bool HasWhatOthersLack => _completeness.HasWhatOthersLack;
+    public Completeness Completeness { get; }
 
     public TransferProgress Progress => _joining.Progress;
 
@@ -224,6 +216,8 @@ internal sealed class SessionGroup
         _listings.OnTime();
         _expiry.OnVotingTime();
         _publisher.OnTime();
+        // The life cycle may have decided about the folder.
+        if (!Completeness.IsTransferred) _joining.ContinueTransfer();
     }
 
     /// <summary>Called when the manager stops: nobody publishes any more.</summary>
@@ -282,12 +276,12 @@ internal sealed class SessionGroup
         if (done.IsOfAll) _lost.OnCompared(done);
     }
 
-    private void OnTransferred()
+    private void OnTransferred(FolderVerdict? verdict)
     {
         // Not everything was published here that this member has now.
         _lookups.OnBatchesLost();
         _reports.Announce(hasJoined: true);
-        _returning.MergeFormerLives();
+        _returning.MergeFormerLives(verdict);
         _returning.NoteContact();
     }
 

@@ -27,6 +27,7 @@ internal static class ClusterMergeFormat
             IsReady = card.IsReady,
             Reachable = { card.Reachable.Take(ClusterEvidence.MostItems) },
             Evidence = card.Evidence is { } evidence ? Write(evidence) : null,
+            Folder = card.Folder is { } folder ? new() { Waiting = Write(folder.Waiting), Ends = Write(folder.Ends) } : null,
         };
     }
 
@@ -48,6 +49,7 @@ internal static class ClusterMergeFormat
             IsReady = card.IsReady,
             Reachable = ReadAddresses(card.Reachable),
             Evidence = card.Evidence is { } evidence ? Read(evidence) : null,
+            Folder = card.Folder is { } folder ? new(Read(folder.Waiting), Read(folder.Ends)) : null,
         };
     }
 
@@ -69,6 +71,42 @@ internal static class ClusterMergeFormat
             FoundingOrder = evidence.FoundingOrder > 0 ? evidence.FoundingOrder - 1 : null,
         };
     }
+
+    private static Wire.Format.FolderSummary? Write(FolderSummary? folder) => folder is null ? null : new()
+    {
+        WrittenAt = folder.WrittenAt.ToUnixTimeMilliseconds(),
+        Contact = folder.Contact.ToUnixTimeMilliseconds(),
+        ApartSince = folder.ApartSince.ToUnixTimeMilliseconds(),
+        ClusterSize = folder.ClusterSize,
+        Ends = Write(folder.Ends),
+    };
+
+    private static FolderSummary? Read(Wire.Format.FolderSummary? folder)
+    {
+        if (folder is null) return null;
+        var ends = Read(folder.Ends) ?? throw new WireFormatException("The summary of a folder doesn't say which ends it knows.");
+        return new(ReadTime(folder.WrittenAt), ReadTime(folder.Contact), ends)
+        {
+            ApartSince = ReadTime(folder.ApartSince),
+            ClusterSize = (int)WireLimits.Number(folder.ClusterSize, 1, "size of a cluster"),
+        };
+    }
+
+    private static Wire.Format.KnownEnds? Write(KnownEnds? ends) => ends is null ? null : new()
+    {
+        Since = ends.Since.ToUnixTimeMilliseconds(), Members = { ends.Members.Take(ClusterEvidence.MostItems) }, IsFresh = ends.IsFresh,
+    };
+
+    private static KnownEnds? Read(Wire.Format.KnownEnds? ends)
+    {
+        if (ends is null) return null;
+        WireLimits.Count(ends.Members.Count, ClusterEvidence.MostItems, "members of a folder");
+        return new(ReadTime(ends.Since), [.. ends.Members]) { IsFresh = ends.IsFresh };
+    }
+
+    // A machine without a clock starts in 1970, and knows ends from before that.
+    private static DateTimeOffset ReadTime(long milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds(
+        Math.Clamp(milliseconds, DateTimeOffset.MinValue.ToUnixTimeMilliseconds(), DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
     private static string[] ReadAddresses(RepeatedField<string> addresses)
     {

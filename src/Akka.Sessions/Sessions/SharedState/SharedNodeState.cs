@@ -6,9 +6,12 @@ namespace Akka.Sessions.SharedState;
 internal sealed class SharedNodeState(MemberId self)
 {
     private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _whole = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private MemberState _memberState = new(new View(self, []), IsUp: false, IsTransferred: false, IsLinked: false);
     private IReadOnlyList<PeerLag> _peers = [];
-    private IReadOnlyList<PreviousIncarnation> _former = [];
+    private IReadOnlyList<FormerSessions> _former = [];
+    private FolderVerdict? _folderVerdict;
+    private KnownEnds? _knownEnds;
     private LastContact? _contact;
     private bool _isAnyNodeAway;
     private int _counted;
@@ -24,7 +27,10 @@ internal sealed class SharedNodeState(MemberId self)
         get => Volatile.Read(ref _memberState);
         set
         {
+            // The folder gets a copy of everything that was here before.
+            if (value.IsWhole && HasFolder) Sessions.Changes ??= new();
             Volatile.Write(ref _memberState, value);
+            if (value.IsWhole) _whole.TrySetResult();
             MemberStateChanged(value);
             if (value is { IsUp: true, IsTransferred: true }) _joined.TrySetResult();
         }
@@ -32,6 +38,12 @@ internal sealed class SharedNodeState(MemberId self)
 
     /// <summary>Completes when this life of the node is a member, and has all sessions.</summary>
     public Task WhenJoined => _joined.Task;
+
+    /// <summary>Completes when <see cref="MemberState.IsWhole"/> becomes true.</summary>
+    public Task WhenWhole => _whole.Task;
+
+    /// <summary>The node keeps its sessions in a folder.</summary>
+    public bool HasFolder { get; init; }
 
     /// <summary>When this life of the node began, as a timestamp of its clock.</summary>
     public long Began { get; init; }
@@ -49,10 +61,27 @@ internal sealed class SharedNodeState(MemberId self)
     public SessionHandles Sessions { get; } = new();
 
     /// <summary>What this node had in earlier lives and has not brought along yet, the earliest life first.</summary>
-    public IReadOnlyList<PreviousIncarnation> Former
+    public IReadOnlyList<FormerSessions> Former
     {
         get => Volatile.Read(ref _former);
         set => Volatile.Write(ref _former, value);
+    }
+
+    /// <summary>The last contacts of those earlier lives that were in this process.</summary>
+    public IEnumerable<LastContact> FormerContacts => Former.OfType<PreviousIncarnation>().Select(life => life.Contact).OfType<LastContact>();
+
+    /// <summary>What to do with the sessions from the folder; null while that is unknown. The life cycle sets it.</summary>
+    public FolderVerdict? FolderVerdict
+    {
+        get => Volatile.Read(ref _folderVerdict);
+        set => Volatile.Write(ref _folderVerdict, value);
+    }
+
+    /// <summary>The ends that this member knows; null until it has all sessions. The life cycle sets it.</summary>
+    public KnownEnds? KnownEnds
+    {
+        get => Volatile.Read(ref _knownEnds);
+        set => Volatile.Write(ref _knownEnds, value);
     }
 
     /// <summary>When this member last knew everything that the others knew.</summary>

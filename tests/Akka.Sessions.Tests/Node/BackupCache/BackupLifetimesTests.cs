@@ -25,7 +25,7 @@ public sealed class BackupLifetimesTests
         var state = Stored(new() { Created = Start, Accessed = Start });
         Assert.False(BackupLifetimes.IsOver(state, Idle, Start + Idle - second));
         Assert.True(BackupLifetimes.IsOver(state, Idle, Start + Idle));
-        Assert.Equal(Idle, BackupLifetimes.IdleFor(state, Start + Idle));
+        Assert.Equal(Idle, state.IdleAt(Start + Idle));
 
         var signIn = Stored(new()
         {

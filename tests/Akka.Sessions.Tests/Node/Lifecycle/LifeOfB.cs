@@ -15,9 +15,9 @@ internal sealed class LifeOfB
     {
     }
 
-    public LifeOfB(ListedNodes list, Recovery recovery = Recovery.NewActorSystem)
+    public LifeOfB(ListedNodes list, Recovery recovery = Recovery.NewActorSystem, FolderSummary? folder = null)
     {
-        (_list, Life) = (list, new(recovery, Timeouts));
+        (_list, Life) = (list, new(recovery, Timeouts, folder));
         Life.OnStarted(new(B, "shop"), list, Now);
     }
 

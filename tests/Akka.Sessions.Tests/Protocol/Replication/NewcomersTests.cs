@@ -13,7 +13,7 @@ public sealed class NewcomersTests
     {
         _a.See();
         _a.Tick();
-        Assert.True(_a.Manager.Group.IsTransferred);
+        Assert.True(_a.Manager.Group.Completeness.IsTransferred);
         Assert.True(Write(CommitLevel.One).IsCompleted);
     }
 

@@ -14,6 +14,12 @@ internal enum RecordKind : byte
 
     /// <summary>When this node last knew everything that the others knew.</summary>
     Contact = 4,
+
+    /// <summary>A copy of all sessions follows, mixed with later changes.</summary>
+    RewriteBegun = 5,
+
+    /// <summary>The copy is complete, so the sessions from before its beginning don't count any more.</summary>
+    RewriteDone = 6,
 }
 
 /// <summary>The first place in a folder at which something is missing that the disk once had.</summary>

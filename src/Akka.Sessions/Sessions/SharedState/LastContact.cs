@@ -1,32 +1,5 @@
 namespace Akka.Sessions.SharedState;
 
-/// <summary>What an earlier life of this node, in the same process, had when it was removed from its cluster.</summary>
-/// <param name="Sessions">Its sessions as last published.</param>
-/// <param name="Contact">When it last knew everything that the others knew.</param>
-internal sealed record PreviousIncarnation(SessionHandles Sessions, LastContact? Contact)
-{
-    /// <summary>Whether all its sessions may return. They may not if some could have ended elsewhere since.</summary>
-    public bool MayReturnWhole(View view, Moment now, TimeSpan limit) => Contact?.IsRecentFor(view, now, limit) ?? false;
-
-    /// <summary>The sessions to bring along: all, or only ended ones, which can't bring anything back to life.</summary>
-    /// <remarks>The order is the same in every process, so that the simulation can repeat a run.</remarks>
-    public IEnumerable<SessionHandle> ToBring(bool isWhole) =>
-        Sessions.All.Where(handle => isWhole || IsOver(handle)).OrderBy(handle => StableHash.Of(handle.Id));
-
-    // A session that only changed its id has not ended. If this node brought just that change, the others would look for the session under
-    // its new id, but have no content there. Perhaps no browser even got the new id.
-    private bool IsOver(SessionHandle handle)
-    {
-        for (var hops = 0; hops < SessionRequest.MaxHops && handle.State.End is { IsInvalidated: false, Move: { } move }; hops++)
-        {
-            if (!Sessions.TryGet(move.Target, out var next)) return false;
-            handle = next;
-        }
-
-        return handle.State.End is { Move: null } or { IsInvalidated: true };
-    }
-}
-
 /// <summary>
 /// The last moment at which a member knew everything that the others knew. It may not have heard of sessions that ended elsewhere later.
 /// The others, once they have removed it, forget such ends when their retention is over.

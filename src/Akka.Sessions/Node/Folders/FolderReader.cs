@@ -1,0 +1,103 @@
+using System.Text;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Sessions.Folders;
+
+/// <summary>What reads and writes a folder works with.</summary>
+internal sealed record FolderContext(SessionSettings Settings, TimeProvider Clock, ILogger Log);
+
+/// <summary>What a folder has.</summary>
+/// <param name="Sessions">Null if there are none that can be trusted.</param>
+/// <param name="Keys">The keys that the nodes share.</param>
+internal sealed record FolderContent(StoredSessions? Sessions, IReadOnlyCollection<string> Keys);
+
+/// <summary>Turns the records of a folder into sessions. The last record of a session counts.</summary>
+internal sealed class FolderReader
+{
+    private readonly HashSet<string> _keys = new(StringComparer.Ordinal);
+    private Dictionary<SessionId, SessionState> _states = [];
+
+    // What was written before the present rewrite began, and has not been replaced since.
+    private Dictionary<SessionId, SessionState> _earlier = [];
+    private ClusterSummary? _card;
+
+    private FolderReader()
+    {
+    }
+
+    /// <exception cref="SessionSettingsException">The folder has another secret or a later format, or is another application's.</exception>
+    public static FolderContent Read(IRecordLog files, FolderContext context)
+    {
+        var reader = new FolderReader();
+        var damage = files.Read(reader.Take);
+        if (reader._card is { } card) RequireOwn(card, context.Settings);
+        if (damage is null) return new(reader.Sessions(Returning.SurelyRemembered(context.Settings)), reader._keys);
+        context.Log.FolderDamaged(damage.File, damage.Position, damage.Cause);
+        files.SetAside();
+        // A key is never withdrawn, so those that can be read are right.
+        return new(null, reader._keys);
+    }
+
+    private static void RequireOwn(ClusterSummary card, SessionSettings settings)
+    {
+        var own = ClusterSummary.Of(card.Member, settings);
+        if (own.IsOfApplicationOf(card)) return;
+        throw new SessionSettingsException(
+            $"{FolderRefusals.Setting} has the sessions of {Describe(card)}, but this is {Describe(own)}. Give each application and each "
+            + "environment a folder of its own, or delete the files.");
+
+        static string Describe(ClusterSummary of) => $"{of.Application} with the context \"{of.ContextName}\"".TrimStart();
+    }
+
+    private void Take(RecordKind kind, ReadOnlyMemory<byte> content)
+    {
+        switch (kind)
+        {
+            case RecordKind.Session: TakeSession(PieceCodec.Read(content, PieceCodec.NoAuthor)); break;
+            case RecordKind.Accesses: TakeAccesses(PieceCodec.Read(content, PieceCodec.NoAuthor)); break;
+            case RecordKind.Key: _keys.Add(Encoding.UTF8.GetString(content.Span)); break;
+            case RecordKind.Contact: _card = ClusterMergeFormat.ReadCard(content.Span); break;
+            case RecordKind.RewriteBegun: (_earlier, _states) = (All(), []); break;
+            case RecordKind.RewriteDone: _earlier = []; break;
+        }
+    }
+
+    // A big session comes in several pieces.
+    private void TakeSession(IReadOnlyList<SessionPiece> pieces)
+    {
+        var (id, state, _) = pieces[0];
+        for (var at = 1; at < pieces.Count; at++) state = SessionState.Merge(state, pieces[at].State);
+        _earlier.Remove(id);
+        _states[id] = state;
+    }
+
+    private void TakeAccesses(IReadOnlyList<SessionPiece> accesses)
+    {
+        foreach (var (id, access, _) in accesses)
+        {
+            var states = _states.ContainsKey(id) ? _states : _earlier;
+            if (states.GetValueOrDefault(id) is { IsEnded: false } state) states[id] = SessionState.Merge(state, access);
+        }
+    }
+
+    private Dictionary<SessionId, SessionState> All()
+    {
+        foreach (var (id, state) in _earlier) _states.Add(id, state);
+        return _states;
+    }
+
+    // Without a summary, the node has never had all its sessions in the folder.
+    private StoredSessions? Sessions(TimeSpan margin)
+    {
+        if (_card?.Folder?.Waiting is not { } summary) return null;
+        // The files have ends until the next rewrite, but the node had forgotten the old ones.
+        var forgotten = (summary.ApartSince < summary.Ends.Since ? summary.ApartSince : summary.Ends.Since) - margin;
+        var states = All();
+        foreach (var (id, state) in states)
+        {
+            if (state.End?.At < forgotten) states.Remove(id);
+        }
+
+        return new(states, summary);
+    }
+}

@@ -1,0 +1,197 @@
+using System.Text;
+using Google.Protobuf;
+
+namespace Akka.Sessions.Folders;
+
+/// <summary>
+/// Decides what a folder gets in each round: new keys, changed sessions, a part of a rewrite, and last a summary of how current all that
+/// is. A rewrite copies all sessions from memory into a new file, which then replaces the earlier files. Each life of the node begins with
+/// one. Until that is done, the summary of the former life stays, because the earlier files still count.
+/// </summary>
+/// <param name="files">The folder's files.</param>
+/// <param name="context">The settings, the time and the log.</param>
+internal sealed class FolderWriter(IRecordLog files, FolderContext context)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
+
+    // So that sessions which have ended don't stay on the disk for long.
+    private static readonly TimeSpan LongestWithoutRewrite = TimeSpan.FromHours(1);
+
+    private readonly TimeSpan _remembered = Returning.SurelyRemembered(context.Settings);
+    private readonly HashSet<string> _keys = new(StringComparer.Ordinal);
+    private (SharedNodeState Node, SessionRecords Records)? _life;
+    private Stage _stage;
+    private FolderSummary _summary = null!;
+    private (int Count, TimeSpan At) _mostMembers;
+    private (long Bytes, TimeSpan At) _copy;
+    private TimeSpan? _failedAt;
+
+    private enum Stage
+    {
+        /// <summary>This process has no file.</summary>
+        Closed,
+
+        /// <summary>Its file has only keys, or the sessions of a former life.</summary>
+        Open,
+
+        /// <summary>The file gets all sessions of this life for the first time.</summary>
+        Copying,
+
+        /// <summary>The file has all sessions.</summary>
+        Current,
+
+        /// <summary>The earlier file has all sessions, and a new file gets them.</summary>
+        Rewriting,
+    }
+
+    /// <summary>The bytes that a rewrite copies in one round. A file grows by at least as many before it is rewritten.</summary>
+    public long RoundBytes { get; init; } = 16 * 1024 * 1024;
+
+    /// <summary>Any order of sessions will do, but the simulation needs the same order in every run.</summary>
+    public Func<IEnumerable<SessionHandle>, IEnumerable<SessionHandle>> Order { get; init; } = static sessions => sessions;
+
+    /// <summary>The files were given up, and don't have all sessions again yet.</summary>
+    public bool IsFailing => _failedAt is not null;
+
+    private TimeSpan Now => context.Clock.GetUptime();
+
+    /// <summary>Writes one round. Returns true if the next round should follow at once.</summary>
+    /// <param name="node">The present life of the node.</param>
+    /// <param name="keys">All keys that the nodes share.</param>
+    /// <param name="isLast">The process ends, so nothing may wait for a later round.</param>
+    public bool Write(SharedNodeState node, IReadOnlyCollection<string> keys, bool isLast = false)
+    {
+        if (node != _life?.Node && node.MemberState.IsWhole) Follow(node);
+        if (Now - _failedAt < RetryInterval && !isLast) return false;
+        try
+        {
+            return WriteRound(keys, isLast) && (_stage is Stage.Copying || isLast);
+        }
+        catch (Exception e)
+        {
+            GiveUp(e, keys);
+            return false;
+        }
+    }
+
+    private void Follow(SharedNodeState node)
+    {
+        _life = (node, new(files, node.Sessions, context, Order));
+        if (_stage is not Stage.Closed) _stage = Stage.Open;
+    }
+
+    // Returns true if a rewrite has more sessions to copy.
+    private bool WriteRound(IReadOnlyCollection<string> keys, bool isLast)
+    {
+        if (_life is not var (node, records))
+        {
+            if (AppendKeys(keys)) files.Flush();
+            return false;
+        }
+
+        // Taken first, because everything that the node knew at its last contact must be in the records before it.
+        var summary = SummaryOf(node);
+        if (_stage is Stage.Closed or Stage.Open || (_stage is Stage.Current && IsRewriteDue)) BeginRewrite(records);
+        var before = files.Length;
+        AppendKeys(keys);
+        records.AppendChanges();
+        records.AppendAccesses(isLast);
+        var hasMore = _stage is not Stage.Current && ContinueCopy(records, changed: files.Length - before);
+        if (summary is not null && !hasMore && _stage is not Stage.Current) FinishRewrite(node, summary);
+        else if (summary is not null && _stage is not Stage.Copying && (files.Length > before || IsNews(summary))) Append(node, summary);
+        if (files.Length > before) files.Flush();
+        return hasMore;
+    }
+
+    private bool IsRewriteDue =>
+        files.Length > (2 * _copy.Bytes) + RoundBytes || (Now - _copy.At >= LongestWithoutRewrite && files.Length > _copy.Bytes * 1.1);
+
+    private void BeginFile()
+    {
+        files.BeginFile();
+        _keys.Clear();
+        if (_stage is Stage.Closed) _stage = Stage.Open;
+    }
+
+    private void BeginRewrite(SessionRecords records)
+    {
+        BeginFile();
+        files.Append(RecordKind.RewriteBegun, []);
+        records.BeginCopy();
+        (_stage, _copy) = (_stage is Stage.Current ? Stage.Rewriting : Stage.Copying, (0, Now));
+    }
+
+    // The copy must be faster than the changes, otherwise the file would grow without end.
+    private bool ContinueCopy(SessionRecords records, long changed)
+    {
+        var before = files.Length;
+        var hasMore = records.ContinueCopy(Math.Max(RoundBytes, 2 * changed));
+        _copy.Bytes += files.Length - before;
+        return hasMore;
+    }
+
+    private void FinishRewrite(SharedNodeState node, FolderSummary summary)
+    {
+        files.Append(RecordKind.RewriteDone, []);
+        Append(node, summary);
+        files.DeleteEarlierFiles();
+        if (IsFailing) context.Log.FolderRecovered();
+        (_stage, _failedAt) = (Stage.Current, null);
+    }
+
+    private bool AppendKeys(IReadOnlyCollection<string> keys)
+    {
+        if (keys.All(_keys.Contains)) return false;
+        if (_stage is Stage.Closed) BeginFile();
+        foreach (var key in keys.Where(_keys.Add)) files.Append(RecordKind.Key, Encoding.UTF8.GetBytes(key));
+        return true;
+    }
+
+    // The card also says whose sessions these are.
+    private void Append(SharedNodeState node, FolderSummary summary)
+    {
+        var card = ClusterSummary.Of(node.MemberState.View.Self, context.Settings) with { Folder = new(summary, null) };
+        files.Append(RecordKind.Contact, ClusterMergeFormat.Write(card).ToByteArray());
+        _summary = summary;
+    }
+
+    // An idle node says only now and then that it is still running.
+    private bool IsNews(FolderSummary summary) =>
+        (summary.Contact - _summary.Contact).Duration() >= _remembered / 30 || summary.Ends.IsFresh != _summary.Ends.IsFresh
+        || !summary.Ends.Members.SequenceEqual(_summary.Ends.Members);
+
+    private FolderSummary? SummaryOf(SharedNodeState node)
+    {
+        var count = node.MemberState.View.Others.Length + 1;
+        if (count >= _mostMembers.Count || Now - _mostMembers.At >= _remembered) _mostMembers = (count, Now);
+        if (node is not { Contact: { } contact, KnownEnds: { } ends }) return null;
+        ulong[] members = [.. contact.With.Members.Select(member => ClusterEvidence.HashOf(member.Id))];
+        return new(context.Clock.GetUtcNow(), contact.At.WallTime, ends with { Members = members })
+        {
+            ApartSince = contact.Partings.Values.Append(contact.At).Min(moment => moment.WallTime),
+            ClusterSize = _mostMembers.Count,
+        };
+    }
+
+    // Files that miss a sign-out are worse than none. Deleting them also works on a full disk, and makes room for the keys.
+    private void GiveUp(Exception cause, IReadOnlyCollection<string> keys)
+    {
+        var isFirst = !IsFailing;
+        if (isFirst) context.Log.FolderFailed(RetryInterval, cause);
+        (_stage, _failedAt) = (Stage.Closed, Now);
+        _keys.Clear();
+        var isDeleted = false;
+        try
+        {
+            files.DeleteAllFiles();
+            isDeleted = true;
+            if (AppendKeys(keys)) files.Flush();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            if (isFirst && !isDeleted) context.Log.FolderNotDeleted(e);
+            _stage = Stage.Closed;
+            _keys.Clear();
+        }
+    }
+}

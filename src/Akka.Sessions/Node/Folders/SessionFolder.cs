@@ -1,0 +1,105 @@
+namespace Akka.Sessions.Folders;
+
+/// <summary>
+/// Keeps a node's sessions and keys on its own disk. The files are read once, at the start, and their sessions return like those of a
+/// removed node. A thread of its own writes them, so that no request waits for the disk, and the disk doesn't wait for a busy thread pool.
+/// </summary>
+internal sealed class SessionFolder : IAsyncDisposable
+{
+    // A round that takes longer counts as a failure, and a stopping node waits no longer for one.
+    private static readonly TimeSpan DiskTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly FolderFiles _files;
+    private readonly FolderContext _context;
+    private readonly FolderWriter _writer;
+    private readonly SemaphoreSlim _wake = new(0);
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private StoredSessions? _stored;
+    private SharedNodeState? _node;
+    private volatile bool _isStopping;
+    private volatile bool _hasFailed;
+    private long _lastRound;
+
+    private SessionFolder(FolderFiles files, FolderContext context, FolderContent content) =>
+        (_files, _context, _writer, _stored, Keys) = (files, context, new(files, context), content.Sessions, content.Keys);
+
+    /// <summary>The shared keys that the last process had.</summary>
+    public IReadOnlyCollection<string> Keys { get; }
+
+    /// <summary>The time between two rounds. A crash loses that, and the time that the disk needs.</summary>
+    public TimeSpan Period { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <inheritdoc cref="SessionManagerStatus.IsFolderFailing"/>
+    public bool IsFailing => _hasFailed || (_node is not null && !_isStopping && IsDiskSilent);
+
+    private bool IsDiskSilent => _context.Clock.GetElapsedTime(Volatile.Read(ref _lastRound)) > DiskTimeout;
+
+    /// <summary>Reserves the folder for this process, and reads it.</summary>
+    /// <exception cref="SessionSettingsException">The folder can't be used. The message says why, and what to do.</exception>
+    public static SessionFolder Open(string path, FolderSecrets secrets, FolderContext context)
+    {
+        var began = context.Clock.GetTimestamp();
+        var files = FolderFiles.Open(path, secrets);
+        try
+        {
+            var content = FolderReader.Read(files, context);
+            context.Log.FolderRead(content.Sessions?.LiveCount ?? 0, content.Keys.Count, path, context.Clock.GetElapsedTime(began));
+            return new(files, context, content);
+        }
+        catch
+        {
+            files.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Returns what the first life of the node begins with. The folder lets go of the sessions, because they may be many.</summary>
+    public RestartState TakeRestartState() => RestartState.FromFolder(Interlocked.Exchange(ref _stored, null));
+
+    /// <summary>Writes the sessions of this life of the node, as soon as it has all of them.</summary>
+    /// <param name="node">The life.</param>
+    /// <param name="keys">Returns all shared keys that this process has met.</param>
+    public void Follow(SharedNodeState node, Func<IReadOnlyCollection<string>> keys)
+    {
+        Volatile.Write(ref _lastRound, _context.Clock.GetTimestamp());
+        if (Interlocked.Exchange(ref _node, node) is null)
+            new Thread(() => Run(keys)) { Name = "Akka.Sessions folder", IsBackground = true }.Start();
+    }
+
+    /// <summary>Writes what is left, and frees the folder. It waits for as long as the disk makes progress.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_isStopping) return;
+        _isStopping = true;
+        if (_node is null) Close();
+        else _wake.Release();
+        Volatile.Write(ref _lastRound, _context.Clock.GetTimestamp());
+        while (!_closed.Task.IsCompleted && !IsDiskSilent)
+            await _closed.Task.WaitAsync(Period, _context.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_closed.Task.IsCompleted) _wake.Dispose();
+        else _context.Log.FolderNotClosed(DiskTimeout);
+    }
+
+    private void Run(Func<IReadOnlyCollection<string>> keys)
+    {
+        while (true)
+        {
+            var (began, isLast) = (_context.Clock.GetTimestamp(), _isStopping);
+            var hasMore = _writer.Write(Volatile.Read(ref _node)!, keys(), isLast);
+            _hasFailed = _writer.IsFailing;
+            Volatile.Write(ref _lastRound, _context.Clock.GetTimestamp());
+            if (hasMore) continue;
+            if (isLast) break;
+            var pause = Period - _context.Clock.GetElapsedTime(began);
+            if (pause > TimeSpan.Zero) _wake.Wait(pause);
+        }
+
+        Close();
+    }
+
+    private void Close()
+    {
+        _files.Dispose();
+        _closed.SetResult();
+    }
+}

@@ -1,0 +1,82 @@
+namespace Akka.Sessions.Folders;
+
+/// <summary>Appends the sessions of one life of the node to its files.</summary>
+/// <param name="files">Get the records.</param>
+/// <param name="sessions">The sessions of that life.</param>
+/// <param name="context">The settings and the time.</param>
+/// <param name="order">Puts sessions in the order in which they are written.</param>
+internal sealed class SessionRecords(
+    IRecordLog files, SessionHandles sessions, FolderContext context, Func<IEnumerable<SessionHandle>, IEnumerable<SessionHandle>> order)
+{
+    private const int AccessesPerRecord = 1000;
+
+    private ILookup<SessionId, LeasedWrite> _unconfirmed = sessions.Unconfirmed.BySession(sessions);
+    private List<SessionHandle> _postponed = [];
+    private IEnumerator<SessionHandle>? _uncopied;
+    private TimeSpan _accessesAt = context.Clock.GetUptime();
+
+    /// <summary>Appends the sessions that have changed since the last call.</summary>
+    public void AppendChanges()
+    {
+        _unconfirmed = sessions.Unconfirmed.BySession(sessions);
+        (var postponed, _postponed) = (_postponed, []);
+        foreach (var session in postponed) Append(session, mayPostpone: false);
+        foreach (var session in order(sessions.Changes!.Take())) Append(session);
+    }
+
+    /// <summary>Appends the last accesses of sessions, if they are due. They are as late as they reach other nodes.</summary>
+    public void AppendAccesses(bool isLast)
+    {
+        var (now, interval) = (context.Clock.GetUptime(), context.Settings.AccessInterval);
+        var since = now - _accessesAt;
+        if (since < interval && !isLast) return;
+        _accessesAt = now;
+        var used = sessions.All.Where(session => session.IdleFor(now) <= since + interval && HasUnwrittenAccess(session));
+        foreach (var some in order(used).Select(session => new SessionAccess(session.Id, session.LastAccessed)).Chunk(AccessesPerRecord))
+            files.Append(RecordKind.Accesses, PieceCodec.Write(some));
+    }
+
+    public void BeginCopy() => _uncopied = order(sessions.All).GetEnumerator();
+
+    /// <summary>Appends about so many bytes of the sessions that the copy lacks. Returns false when it has all.</summary>
+    public bool ContinueCopy(long bytes)
+    {
+        for (var until = files.Length + bytes; files.Length < until; Append(_uncopied.Current))
+        {
+            if (!_uncopied!.MoveNext()) return false;
+        }
+
+        return true;
+    }
+
+    private static bool HasUnwrittenAccess(SessionHandle session) =>
+        session.State is var state && SessionHandle.IsLive(state) && session.LastAccessed != state.LastAccessed && IsKept(session);
+
+    // Entries of the distributed cache may be lost at any time, and each write would store a whole partition.
+    private static bool IsKept(SessionHandle session) => !CacheKey.IsPartition(session.Id);
+
+    private void Append(SessionHandle session, bool mayPostpone = true, int hops = 0)
+    {
+        var whole = session.WholeAt(context.Clock.GetUptime());
+        if (whole.State.IsEmpty || !IsKept(session)) return;
+        // The end of an id replaces the content there, so the new id goes first. It gets the content a moment after the change.
+        if (whole.State.End is { IsInvalidated: false, Move: { } move } && hops < SessionRequest.MaxHops)
+        {
+            if (sessions.TryGet(move.Target, out var target) && !target.State.IsEmpty)
+            {
+                Append(target, mayPostpone, hops + 1);
+            }
+            else if (mayPostpone)
+            {
+                _postponed.Add(session);
+                return;
+            }
+        }
+
+        // If the node crashes, the lease goes to a holder that may never see these writes.
+        var stored = new SessionPiece(whole.Id, UnconfirmedWrites.SetBack(whole.State, _unconfirmed[whole.Id]));
+        files.Append(RecordKind.Session, PieceParts.Fits(stored)
+            ? PieceCodec.Write(stored, PieceCodec.NoAuthor)
+            : [.. PieceParts.Of(stored).SelectMany(part => PieceCodec.Write(part, PieceCodec.NoAuthor))]);
+    }
+}

@@ -1,0 +1,47 @@
+namespace Akka.Sessions.SharedState;
+
+/// <summary>
+/// Which ends of sessions a node or its folder still knows. Old sessions may only be merged into a node that knows all ends that they have
+/// missed.
+/// </summary>
+/// <param name="Since">It knows every end after this time, by the wall clock.</param>
+/// <param name="Members">Hashes of former members whose sessions it continues.</param>
+internal sealed record KnownEnds(DateTimeOffset Since, IReadOnlyList<ulong> Members)
+{
+    /// <summary>Its cluster began without sessions at <see cref="Since"/>, and has forgotten no end yet. So folders can still follow.</summary>
+    public bool IsFresh { get; init; }
+}
+
+/// <summary>How current the sessions in a folder are. All times are by the wall clock of its node.</summary>
+/// <param name="WrittenAt">When the node last wrote to the folder.</param>
+/// <param name="Contact">When the node last knew everything that the other members knew.</param>
+/// <param name="Ends">What the node knew. Its members are those of the last contact.</param>
+internal sealed record FolderSummary(DateTimeOffset WrittenAt, DateTimeOffset Contact, KnownEnds Ends)
+{
+    /// <summary>The last contact before a member went without leaving, and never came back. That member may have run on.</summary>
+    public DateTimeOffset ApartSince { get; init; } = Contact;
+
+    /// <summary>The highest number of members in the last minutes. Nodes that stop together leave one by one.</summary>
+    public int ClusterSize { get; init; } = 1;
+
+    /// <summary>Whether a node with these ends and members knows every end that this folder has missed.</summary>
+    public bool IsRecentFor(KnownEnds ends) => ends.Members.Intersect(Ends.Members).Any()
+        ? Contact >= ends.Since
+        // A fresh cluster of other members has begun after the folder was written, whatever their clocks say.
+        : !ends.IsFresh && ApartSince >= ends.Since;
+}
+
+/// <summary>What a node tells other nodes so that they can decide about their folders. Both parts are null while it gets sessions.</summary>
+/// <param name="Waiting">Its own folder, until it has merged that.</param>
+/// <param name="Ends">What it knows, once it has all sessions.</param>
+internal sealed record FolderState(FolderSummary? Waiting, KnownEnds? Ends);
+
+/// <summary>What a node does with the sessions in its folder.</summary>
+/// <param name="IsRecent">All of them return. Otherwise only those that were invalidated do.</param>
+/// <param name="Sources">The members from which it gets the cluster's sessions and ends first. It is empty if any member will do.</param>
+/// <param name="Ends">What the node knows afterwards.</param>
+internal sealed record FolderVerdict(bool IsRecent, IReadOnlyList<MemberId> Sources, KnownEnds Ends)
+{
+    /// <summary>The node is the first after a stop of all nodes, and so many of them have shown no folder.</summary>
+    public int MissingFolders { get; init; }
+}

@@ -1,0 +1,62 @@
+using Akka.Sessions.InProcess.Tests.Cluster;
+
+namespace Akka.Sessions.InProcess.Tests.Folders;
+
+/// <summary>Real nodes with a folder each.</summary>
+[TakesLong]
+public sealed class FolderClusterTests : IDisposable
+{
+    private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("akka-sessions-");
+
+    [Fact]
+    public async Task Nodes_that_stop_one_by_one_and_start_in_the_same_order_lose_nothing_and_bring_nothing_back()
+    {
+        await using var cluster = await SessionCluster.StartAsync(3, folders: _home.FullName);
+        var (ann, bob) = (await cluster[0].CreateAsync("cart", "tea"), await cluster[0].CreateAsync("user", "bob"));
+        await cluster[1].Keys.AddAsync("key");
+        await cluster.LeaveAsync(0);
+        await (await cluster[1].OpenAsync(bob)).InvalidateAsync(CommitLevel.All);
+        await cluster.LeaveAsync(1);
+        await cluster[2].SetAsync(ann, "cart", "tea, eggs", CommitLevel.None);
+        await cluster.LeaveAsync(2);
+
+        cluster.Start(0, "akka.cluster.seed-node-timeout = 1 s");
+        await Eventually.HoldsAsync("waiting", () => cluster[0].Manager.Status.Awaited?.Contains("1 of 3", StringComparison.Ordinal) is true);
+        Assert.Equal(0, cluster[0].Manager.Status.SessionCount);
+        cluster.Start(1);
+        cluster.Start(2);
+        await cluster.AllReadyAsync();
+
+        foreach (var node in cluster.Running)
+        {
+            Assert.Equal("tea, eggs", await node.ReadAsync(ann, "cart"));
+            Assert.Equal(SessionEndReason.Invalidated, await node.EndOfAsync(bob));
+            Assert.Equal(["key"], node.Keys.Known);
+            Assert.False(node.Log.Says("[2053]"));
+        }
+    }
+
+    [Fact]
+    public async Task A_node_that_was_removed_and_has_returned_goes_on_writing_its_folder()
+    {
+        await using var cluster = await SessionCluster.StartAsync(2, folders: _home.FullName, returns: true);
+        var (before, life) = (await cluster[0].CreateAsync("cart", "tea"), cluster[1].Id);
+        cluster[1].Sessions.AkkaCluster.Down(cluster[1].Sessions.AkkaCluster.SelfAddress);
+        await Eventually.HoldsAsync("another life", () => cluster[1].Id != life);
+        await cluster.AllReadyAsync();
+        var after = await cluster[0].CreateAsync("cart", "milk");
+        await cluster.LeaveAsync(0);
+        await cluster.LeaveAsync(1);
+
+        Directory.Delete(Path.Combine(_home.FullName, "0"), recursive: true);
+        cluster.Start(0, "akka.cluster.seed-node-timeout = 1 s");
+        cluster.Start(1);
+        await cluster.AllReadyAsync();
+
+        await cluster[0].SeesAsync(before, "cart", "tea");
+        await cluster[0].SeesAsync(after, "cart", "milk");
+        Assert.True(cluster[1].Log.Says("without the folders of 1 nodes"));
+    }
+
+    public void Dispose() => _home.Delete(recursive: true);
+}

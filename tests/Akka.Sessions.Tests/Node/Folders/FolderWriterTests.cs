@@ -1,0 +1,242 @@
+using Akka.Sessions.Tests.Generators;
+using Xunit.Abstractions;
+using static Akka.Sessions.Tests.Generators.SomeMembers;
+
+namespace Akka.Sessions.Tests.Folders;
+
+/// <summary>What the next process finds in the folder.</summary>
+public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
+{
+    private readonly ScratchFolder _folder = new();
+
+    [Fact]
+    public void One_round_has_every_change_every_end_and_the_keys()
+    {
+        using (var node = Start())
+        {
+            node.Set(1, "tea");
+            node.Set(2, "milk");
+            node.Write();
+            node.Set(1, "tea, eggs");
+            node.End(2);
+            node.Keys.Add("key");
+            node.Write();
+            node.Set(1, "too late");
+        }
+
+        using var next = Start();
+        Assert.Equal(("tea, eggs", "ended"), (next.FoundCart(1), next.FoundCart(2)));
+        Assert.Equal(["key"], next.Found.Keys);
+        Assert.Equal(Now.AddSeconds(2), next.Found.Sessions!.Summary.Contact);
+    }
+
+    [Fact]
+    public void A_session_that_is_only_read_keeps_its_last_access_and_the_time_without_a_process_is_idle()
+    {
+        using (var node = Start())
+        {
+            var session = node.Set(1, "tea");
+            node.Write(seconds: 600);
+            node.Shared.Sessions.Touch(session, node.Clock.GetMoment());
+            node.Write(seconds: 10);
+        }
+
+        using var next = Start();
+        next.Clock.Advance(TimeSpan.FromMinutes(15));
+        Assert.Equal(TimeSpan.FromMinutes(5), next.Found.Sessions!.ToBring(isWhole: true, next.Clock).Single().IdleFor);
+    }
+
+    [Fact]
+    public void An_idle_node_writes_only_every_ten_seconds()
+    {
+        using var node = Start();
+        node.Write();
+        var length = node.Length;
+
+        node.Write(seconds: 9);
+        Assert.Equal(length, node.Length);
+        node.Write();
+
+        Assert.NotEqual(length, node.Length);
+    }
+
+    [Fact]
+    public void The_files_stay_within_four_times_the_size_of_the_sessions()
+    {
+        var (cart, most) = (new string('x', 1000), 0L);
+        using (var node = Start(roundBytes: 4096))
+        {
+            for (var round = 0; round < 200; round++)
+            {
+                for (var number = 0; number < 10; number++) node.Set(((round * 10) + number) % 100, cart + round);
+                node.Write();
+                most = Math.Max(most, Directory.GetFiles(_folder.FullName).Sum(file => new FileInfo(file).Length));
+            }
+        }
+
+        using var next = Start();
+        Assert.Equal((100, cart + 199), (next.Found.Sessions!.LiveCount, next.FoundCart(99)));
+        Assert.InRange(most, 200_000, 440_000);
+    }
+
+    [Fact]
+    public void Former_sessions_count_as_old_until_the_new_life_has_all_its_own_in_the_folder_and_are_gone_then()
+    {
+        using (var node = Start())
+        {
+            node.Set(0, "left behind");
+            node.Write();
+        }
+
+        foreach (var isFinished in new[] { false, true })
+        {
+            using (var node = Start(roundBytes: 100))
+            {
+                for (var number = 1; number < 50; number++) node.Set(number, "tea");
+                // They were here before the node had all sessions, so only the copy writes them.
+                Assert.Equal(49, node.Shared.Sessions.Changes!.Take().Count());
+                Assert.True(node.Write(seconds: 3600));
+                while (isFinished && node.Write(seconds: 0)) continue;
+            }
+
+            using var next = Start();
+            Assert.Equal(isFinished ? null : "left behind", next.FoundCart(0));
+            Assert.Equal(Now.AddSeconds(isFinished ? 3600 : 1), next.Found.Sessions!.Summary.Contact);
+        }
+    }
+
+    [Fact]
+    public void The_end_of_an_id_waits_for_the_content_under_the_new_id()
+    {
+        using (var node = Start())
+        {
+            node.Set(1, "tea");
+            node.Write();
+            node.Change(1, state => state.MoveTo(WritingNode.IdOf(2), Now, A.Incarnation).Old.State);
+            node.Write();
+        }
+
+        using var next = Start();
+        Assert.Equal("tea", next.FoundCart(1));
+    }
+
+    [Fact]
+    public void A_write_under_a_lease_that_no_majority_has_loses_against_the_next_holder()
+    {
+        SessionState before;
+        using (var node = Start())
+        {
+            before = node.Set(1, "first").State;
+            node.Clock.Advance(TimeSpan.FromSeconds(25));
+            var paused = node.Set(1, "paused");
+            node.Shared.Sessions.Unconfirmed.Add(new(paused.Id, paused.State.HighestStamp, before, new(A.Incarnation)));
+            node.Write();
+        }
+
+        using var next = Start();
+        var changes = new SessionChanges { Attributes = new Dictionary<string, byte[]?> { ["cart"] = [2] } };
+        var second = before.Write(changes, Now.AddSeconds(20), B.Incarnation).State;
+        Assert.Equal(second.Attributes, SessionState.Merge(second, next.Found.Sessions!.States[WritingNode.IdOf(1)]).Attributes);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_full_disk_costs_the_sessions_in_the_folder_but_no_key_until_there_is_room_again(bool isRoomAgain)
+    {
+        using (var node = Start())
+        {
+            node.Keys.Add("key");
+            node.Set(1, "tea");
+            node.Set(2, new string('x', 1000));
+            node.Write();
+            node.Room = 500;
+            node.End(1);
+            node.Write();
+            node.Write(seconds: 10);
+            Assert.True(node.IsFailing);
+            if (isRoomAgain) node.Room = long.MaxValue;
+            node.Write(seconds: 10);
+            Assert.Equal(!isRoomAgain, node.IsFailing);
+            Assert.Equal(isRoomAgain ? [2402, 2404] : [2402], node.Events);
+        }
+
+        using var next = Start();
+        Assert.Equal(isRoomAgain ? "ended" : null, next.FoundCart(1));
+        Assert.Equal(["key"], next.Found.Keys);
+    }
+
+    [Fact]
+    public void A_disk_that_turns_read_only_is_reported_with_what_to_do()
+    {
+        using var node = Start();
+        node.Write();
+
+        node.IsReadOnly = true;
+        node.Set(1, "tea");
+        node.Write();
+
+        Assert.Equal([2402, 2403], node.Events);
+    }
+
+    [Fact]
+    public void The_folder_of_another_application_is_refused()
+    {
+        using (var node = Start("context = shop")) node.Write();
+
+        var refusal = Assert.Throws<SessionSettingsException>(() => Start("context = blog"));
+
+        Assert.Contains("\"shop\", but this is", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_file_that_is_cut_or_damaged_anywhere_gives_all_sessions_or_an_error_and_none()
+    {
+        output.WriteLine($"Replay with SESSIONS_SEED={Law.Seed}.");
+        var (random, carts) = (new Random((int)Law.Seed), new string?[20]);
+        using (var node = Start())
+        {
+            for (var change = 0; change < 100; change++)
+            {
+                var number = random.Next(carts.Length);
+                if (carts[number] != "ended" && random.Next(6) > 0) node.Set(number, carts[number] = $"cart {change}");
+                else node.End(number);
+                if (node.Shared.Sessions.HasEnded(WritingNode.IdOf(number))) carts[number] = "ended";
+                if (change % 4 == 3) node.Write();
+            }
+        }
+
+        var sound = File.ReadAllBytes(_folder.PathOf(1));
+        for (var trial = 0; trial < 200; trial++)
+        {
+            var at = random.Next(1, sound.Length);
+            File.WriteAllBytes(_folder.PathOf(1), (trial % 3) switch
+            {
+                0 => sound[..at],
+                1 => [.. sound[..at], (byte)~sound[at], .. sound[(at + 1)..]],
+                _ => [.. sound, .. sound[at..]],
+            });
+            using var next = Start();
+            Assert.Equal(trial % 3 == 2 ? [] : [2401], next.Events);
+            Assert.Equal(trial % 3 == 2 ? carts : new string?[carts.Length], carts.Select((_, number) => next.FoundCart(number)));
+        }
+    }
+
+    [Fact]
+    public void Sessions_that_version_0_4_0_has_written_stay_readable()
+    {
+        Directory.CreateDirectory(_folder.FullName);
+        File.Copy(Pages.PathOf("tests", "Akka.Sessions.Tests", "Node", "Folders", "Sessions1", "0000000001.sessions"), _folder.PathOf(1));
+
+        using var node = new WritingNode(FolderFiles.Open(_folder.FullName, ["the secret of the kept files"]));
+
+        Assert.Equal(("tea, eggs", "ended"), (node.FoundCart(1), node.FoundCart(2)));
+        Assert.Equal(Now.AddSeconds(1), node.Found.Sessions!.States[WritingNode.IdOf(1)].LastAccessed);
+        Assert.True(node.Found.Sessions.Summary is { ClusterSize: 2, Ends.Members.Count: 2, Contact: var at } && at == Now.AddSeconds(11));
+        Assert.Equal(["key"], node.Found.Keys);
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private WritingNode Start(string hocon = "", long roundBytes = 1024 * 1024) => new(_folder.Open(), hocon, roundBytes);
+}
