@@ -11,10 +11,14 @@ internal sealed record RestartState(SessionCounters Counters, IReadOnlyList<Form
 
     /// <summary>Returns what a life leaves that has ended.</summary>
     public static RestartState After(SharedNodeState life) =>
-        new(life.Counters, [.. life.Former, new PreviousIncarnation(life.Sessions, life.Contact)], life.IsDrained) { HasFolder = life.HasFolder };
+        new(life.Counters, [.. life.Former, new PreviousIncarnation(life.Sessions, life.Contact)], life.IsDrained)
+        {
+            HasFolder = life.HasFolder,
+        };
 
     /// <summary>Returns what a process with a folder begins with.</summary>
-    public static RestartState FromFolder(StoredSessions? stored) => new(new(), stored is null ? [] : [stored], IsDrained: false) { HasFolder = true };
+    public static RestartState FromFolder(StoredSessions? stored) =>
+        new(new(), stored is null ? [] : [stored], IsDrained: false) { HasFolder = true };
 }
 
 /// <summary>What has ended a life of this node.</summary>

@@ -23,7 +23,9 @@ public sealed class FolderHostTests : IDisposable
         await RunAsync($"{New}, {Old}", manager => manager.CountAsync().AsTask());
 
         Assert.NotNull((await RunAsync(New, manager => manager.FindAsync(id).AsTask())).Session);
-        Assert.DoesNotContain(_home.GetFiles("*", SearchOption.AllDirectories), file => File.ReadAllText(file.FullName).Contains("eggs and ham", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            _home.GetFiles("*", SearchOption.AllDirectories),
+            file => File.ReadAllText(file.FullName).Contains("eggs and ham", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -59,7 +61,9 @@ public sealed class FolderHostTests : IDisposable
 
     [Fact]
     public async Task A_folder_is_refused_with_a_backup_cache() => Assert.Contains(
-        "backup cache", await RefusedAsync(_ => { }, services => services.AddSingleton<ISessionCache>(new SharedCache())), StringComparison.Ordinal);
+        "backup cache",
+        await RefusedAsync(_ => { }, services => services.AddSingleton<ISessionCache>(new SharedCache())),
+        StringComparison.Ordinal);
 
     public void Dispose() => _home.Delete(recursive: true);
 

@@ -9,7 +9,8 @@ namespace Akka.Sessions.Simulation.Folders;
 /// </summary>
 internal sealed class FullStopPlay
 {
-    private static readonly SessionSettings Settings = SimulatedSettings.Read("akka.sessions { idle-timeout = 1 h, tombstone-retention = 2 m }");
+    private static readonly SessionSettings Settings =
+        SimulatedSettings.Read("akka.sessions { idle-timeout = 1 h, tombstone-retention = 2 m }");
 
     private readonly SimulatedWorld _world;
     private readonly List<NodeWithFolder> _nodes = [];
@@ -137,7 +138,8 @@ internal sealed class FullStopPlay
         if (_areVisitorsAway || ready.Length == 0) return;
         var life = ready[Random.Next(ready.Length)];
         if (_sessions.Count < 20) _sessions.Add(Create(life));
-        else if (life.Shared.Sessions.TryGet(_sessions[Random.Next(_sessions.Count)], out var handle) && SessionHandle.IsLive(handle.State)) Use(life, handle);
+        else if (life.Shared.Sessions.TryGet(_sessions[Random.Next(_sessions.Count)], out var handle) && SessionHandle.IsLive(handle.State))
+            Use(life, handle);
         else if (Random.Next(4) == 0) _sessions[Random.Next(_sessions.Count)] = Create(life);
     }
 
@@ -170,11 +172,13 @@ internal sealed class FullStopPlay
         }
     }
 
-    private static SessionChanges ChangeOf(string name, byte[]? value) => new() { Attributes = new Dictionary<string, byte[]?> { [name] = value } };
+    private static SessionChanges ChangeOf(string name, byte[]? value) =>
+        new() { Attributes = new Dictionary<string, byte[]?> { [name] = value } };
 
     private static CommitRequest Commit(SessionId id, SessionChanges changes) => new(id, changes, new PendingCommit(CommitLevel.None));
 
-    private void Run(int leastSeconds, int mostSeconds) => _world.Time.RunUntil(_world.Time.Now + _world.Between(leastSeconds * 1000, mostSeconds * 1000));
+    private void Run(int leastSeconds, int mostSeconds) =>
+        _world.Time.RunUntil(_world.Time.Now + _world.Between(leastSeconds * 1000, mostSeconds * 1000));
 
     private void RunUntil(string what, Func<bool> holds)
     {

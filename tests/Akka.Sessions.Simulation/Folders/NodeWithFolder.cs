@@ -33,7 +33,8 @@ internal sealed class NodeWithFolder(SimulatedWorld world, SimulatedNode node, I
         {
             var (shared, view) = (Life!.Shared, Life.Shared.MemberState.View);
             // The lowest bits of an incarnation count the starts.
-            MemberId[] holders = view.IsJoining ? [] : [.. view.Members.Select(member => member.Id).OrderByDescending(id => id.Incarnation & 0xFFF)];
+            MemberId[] holders =
+                view.IsJoining ? [] : [.. view.Members.Select(member => member.Id).OrderByDescending(id => id.Incarnation & 0xFFF)];
             var sessions = shared.Sessions.LiveCount + shared.Former.Sum(life => life.LiveCount);
             return new(holders.Length > 0 ? holders[^1] : null, holders, holders.Select(member => member.Address).ToHashSet(), sessions)
             {

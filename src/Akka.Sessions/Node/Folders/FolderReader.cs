@@ -29,7 +29,7 @@ internal sealed class FolderReader
     public static FolderContent Read(IRecordLog files, FolderContext context)
     {
         var reader = new FolderReader();
-        var damage = files.Read(reader.Take);
+        var damage = reader.ReadRecords(files);
         if (reader._card is { } card) RequireOwn(card, context.Settings);
         if (damage is null) return new(reader.Sessions(Returning.SurelyRemembered(context.Settings)), reader._keys);
         context.Log.FolderDamaged(damage.File, damage.Position, damage.Cause);
@@ -47,6 +47,21 @@ internal sealed class FolderReader
             + "environment a folder of its own, or delete the files.");
 
         static string Describe(ClusterSummary of) => $"{of.Application} with the context \"{of.ContextName}\"".TrimStart();
+    }
+
+    private FolderDamage? ReadRecords(IRecordLog files)
+    {
+        try
+        {
+            return files.Read(Take);
+        }
+        catch (WireFormatException e)
+        {
+            throw new SessionSettingsException(
+                $"{FolderRefusals.Setting} has a record that this version can't read: {e.Message} A later version may have written it. "
+                + "Start that version, or delete the files.",
+                e);
+        }
     }
 
     private void Take(RecordKind kind, ReadOnlyMemory<byte> content)
@@ -91,11 +106,11 @@ internal sealed class FolderReader
     {
         if (_card?.Folder?.Waiting is not { } summary) return null;
         // The files have ends until the next rewrite, but the node had forgotten the old ones.
-        var forgotten = (summary.ApartSince < summary.Ends.Since ? summary.ApartSince : summary.Ends.Since) - margin;
+        var known = summary.ApartSince < summary.Ends.Since ? summary.ApartSince : summary.Ends.Since;
         var states = All();
         foreach (var (id, state) in states)
         {
-            if (state.End?.At < forgotten) states.Remove(id);
+            if (known - state.End?.At > margin) states.Remove(id);
         }
 
         return new(states, summary);

@@ -14,8 +14,8 @@ internal static partial class Log
     public static partial void FolderDamaged(this ILogger log, string file, long position, string cause);
 
     [LoggerMessage(2402, LogLevel.Error,
-        "The folder can't be written. This node has deleted its sessions there, because they would miss later changes, and tries again every "
-        + "{Interval}. Until then they don't outlive its process")]
+        "The folder can't be written. This node has deleted its sessions there, because they would miss later changes, and tries again "
+        + "every {Interval}. Until then they don't outlive its process")]
     public static partial void FolderFailed(this ILogger log, TimeSpan interval, Exception cause);
 
     [LoggerMessage(2403, LogLevel.Error,

@@ -53,7 +53,7 @@ internal sealed class SessionFolder : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns what the first life of the node begins with. The folder lets go of the sessions, because they may be many.</summary>
+    /// <summary>Returns what the first life of the node begins with. The folder forgets the sessions, to free their memory.</summary>
     public RestartState TakeRestartState() => RestartState.FromFolder(Interlocked.Exchange(ref _stored, null));
 
     /// <summary>Writes the sessions of this life of the node, as soon as it has all of them.</summary>

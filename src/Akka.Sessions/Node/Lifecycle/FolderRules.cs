@@ -96,8 +96,8 @@ internal sealed class FolderRules(FolderSummary? folder, LifecycleTimeouts timeo
         _halfSince = absent > present ? null : _halfSince ?? now;
         if (absent > 0 && !(now - _halfSince >= timeouts.Long))
         {
-            return Await($"all nodes have stopped, and only {present} of {present + absent} are back. The other nodes may have later sessions "
-                + "in their folders. Start them, or remove them from the list. "
+            return Await($"all nodes have stopped, and only {present} of {present + absent} are back. The other nodes may have later "
+                + "sessions in their folders. Start them, or remove them from the list. "
                 + $"Half of the nodes resume after {timeouts.Long.TotalSeconds:0} s, and fewer never do");
         }
 
@@ -113,7 +113,7 @@ internal sealed class FolderRules(FolderSummary? folder, LifecycleTimeouts timeo
         var candidates = Array.FindAll(folders, node => isAllFresh || !node.Folder.Ends.IsFresh);
         var latest = candidates.MaxBy(node => (node.Folder.WrittenAt, node.Id));
         return candidates
-            .Where(node => node.Id == latest.Id || (node.Folder.WrittenAt >= latest.Folder.Ends.Since && AreApart(node.Folder, latest.Folder)))
+            .Where(node => node == latest || (node.Folder.WrittenAt >= latest.Folder.Ends.Since && AreApart(node.Folder, latest.Folder)))
             .MaxBy(node => (node.Folder.ClusterSize, node.Folder.WrittenAt, node.Id));
     }
 
@@ -123,8 +123,9 @@ internal sealed class FolderRules(FolderSummary? folder, LifecycleTimeouts timeo
     private int AbsentBeside(FolderSummary first, int present, KnownNodes nodes, OwnCluster here, TimeSpan now)
     {
         _waitingSince ??= now;
-        var listed = nodes.At(nodes.List.Addresses, now)
-            .Count(node => node.Finding is not Finding.OtherName && !here.Addresses.Contains(node.Address));
+        var outside = nodes.At(nodes.List.Addresses, now)
+            .Where(node => node.Finding is not Finding.OtherName && !here.Addresses.Contains(node.Address));
+        var listed = outside.Count() + nodes.At(here.Holders.Select(member => member.Address), now).Count(HasNoSessionsYet);
         var isListEnough = nodes.List.IsComplete || now - _waitingSince >= timeouts.Remembered * 2;
         return isListEnough ? listed : Math.Max(listed, first.ClusterSize - present);
     }
@@ -135,7 +136,7 @@ internal sealed class FolderRules(FolderSummary? folder, LifecycleTimeouts timeo
         return null;
     }
 
-    // Earlier releases have no folders, and don't say what they know.
+    // Earlier releases have no folders, and don't say what they know. A member without cards may be of release 0.1.0, or just be slow.
     private Member[] MembersOf(KnownNodes nodes, OwnCluster here, TimeSpan now)
     {
         var usual = new FolderState(null, new(here.WallTime - timeouts.Remembered, []));
@@ -145,10 +146,14 @@ internal sealed class FolderRules(FolderSummary? folder, LifecycleTimeouts timeo
                where id != nodes.Self.Member
                let node = nodes.At(id.Address, now)
                let card = node.Card?.Member == id ? node.Card : null
-               where card?.IsOfApplicationOf(nodes.Self) is not false
-               select new Member(id, card is null && node.Finding is not Finding.WithoutCard ? null : card?.Folder ?? usual),
+               where !HasNoSessionsYet(node) && card?.IsOfApplicationOf(nodes.Self) is not false
+               let hasSaidAll = card is not null || (node.Finding is Finding.WithoutCard && now - node.Since >= timeouts.Short)
+               select new Member(id, hasSaidAll ? card?.Folder ?? usual : null),
         ];
     }
+
+    // An application's own actor system joins the cluster while its node still reads the folder.
+    private static bool HasNoSessionsYet(KnownNode node) => node is { Finding: Finding.WithoutCard, HasSessions: false };
 
     /// <param name="Id">Another member that holds sessions.</param>
     /// <param name="State">What it has said; null if it has said nothing lately.</param>

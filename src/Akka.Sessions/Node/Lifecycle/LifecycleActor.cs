@@ -76,7 +76,7 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
         switch (message)
         {
             case Tick: OnTick(life, here); break;
-            case ProbeResult result: OnProbe(life.Nodes, result); break;
+            case ProbeResult result: OnProbe(life, result); break;
             // Akka.NET also answers "not found" if it couldn't send the question.
             case ActorIdentity { Subject: { } other }: OnFound(life, other, here); break;
             // A card counts only if its own member has sent it.
@@ -102,16 +102,16 @@ internal sealed class LifecycleActor(SessionNode node, Action<Func<NodeLifecycle
         }
     }
 
-    private void OnProbe(KnownNodes nodes, ProbeResult result)
+    private void OnProbe(NodeLifecycle life, ProbeResult result)
     {
         var (address, name) = (result.Address.ToString(), result.Name?.ToString());
         _probing.Remove(address);
-        nodes.OnProbe(address, result.Finding, name, result.Begun);
+        life.Nodes.OnProbe(address, result.Finding, name, result.Begun);
         if (name is null || name == node.Self.Address) return;
         // Release c32ab3e has no such actor, and would log a card as an error. So ask first whether the actor exists.
         Identify($"{name}/user/{Name}");
         Identify(name + ClusterDaemon);
-        if (nodes.IsOfOtherSystem(name)) Identify($"{name}/user/{SessionNode.ManagerName}");
+        if (life.Nodes.IsOfOtherSystem(name) || life.Folder.State.Waiting is not null) Identify($"{name}/user/{SessionNode.ManagerName}");
     }
 
     private static void Identify(string path) => Context.ActorSelection(path).Tell(new Identify(""));

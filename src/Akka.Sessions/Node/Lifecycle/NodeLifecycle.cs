@@ -130,7 +130,8 @@ internal sealed class NodeLifecycle(Recovery recovery, LifecycleTimeouts timeout
     /// <summary>Returns what this node tells other nodes about itself.</summary>
     public ClusterSummary CardOf(OwnCluster here)
     {
-        var card = Nodes.Self with { Evidence = Nodes.Evidence, Sessions = here.Sessions, IsBringing = here.IsBringing, Folder = Folder.State };
+        var card = Nodes.Self with { Evidence = Nodes.Evidence, Sessions = here.Sessions, IsBringing = here.IsBringing };
+        card = card with { Folder = Folder.State };
         // From the moment of the decision, so that no other node starts a cluster as well.
         if (here.Addresses.Count == 0 && _join is { HasFounded: true }) return card with { Oldest = card.Member, Members = 1 };
         return card with

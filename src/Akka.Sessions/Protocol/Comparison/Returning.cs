@@ -90,7 +90,8 @@ internal sealed class Returning(
 
     private IEnumerable<SessionPiece> ToBring(StoredSessions folder, FolderVerdict verdict)
     {
-        if (!verdict.IsRecent && folder.LiveCount > 0) Log.FolderOutdated(folder.LiveCount, folder.Summary.WrittenAt, SurelyRemembered(Settings));
+        if (!verdict.IsRecent && folder.LiveCount > 0)
+            Log.FolderOutdated(folder.LiveCount, folder.Summary.WrittenAt, SurelyRemembered(Settings));
         if (verdict.MissingFolders > 0) Log.FoldersMissing(folder.Summary.WrittenAt, verdict.MissingFolders);
         return folder.ToBring(verdict.IsRecent, _clock);
     }

@@ -8,7 +8,7 @@ namespace Akka.Sessions.SharedState;
 /// <param name="Members">Hashes of former members whose sessions it continues.</param>
 internal sealed record KnownEnds(DateTimeOffset Since, IReadOnlyList<ulong> Members)
 {
-    /// <summary>Its cluster began without sessions at <see cref="Since"/>, and has forgotten no end yet. So folders can still follow.</summary>
+    /// <summary>Its cluster began without sessions at <see cref="Since"/>, and has forgotten no end. So folders can follow.</summary>
     public bool IsFresh { get; init; }
 }
 
@@ -31,7 +31,7 @@ internal sealed record FolderSummary(DateTimeOffset WrittenAt, DateTimeOffset Co
         : !ends.IsFresh && ApartSince >= ends.Since;
 }
 
-/// <summary>What a node tells other nodes so that they can decide about their folders. Both parts are null while it gets sessions.</summary>
+/// <summary>Lets other nodes decide about their folders. Both parts are null while a node without a folder gets sessions.</summary>
 /// <param name="Waiting">Its own folder, until it has merged that.</param>
 /// <param name="Ends">What it knows, once it has all sessions.</param>
 internal sealed record FolderState(FolderSummary? Waiting, KnownEnds? Ends);

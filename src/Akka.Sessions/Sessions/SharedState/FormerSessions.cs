@@ -7,13 +7,14 @@ internal abstract record FormerSessions
 
     /// <summary>Returns how a session has ended, under its last id; null if it may live.</summary>
     /// <remarks>
-    /// A session that only changed its id has not ended. If this node brought just that change, the other members would look for the session
-    /// under its new id, but have no content there. Perhaps no browser even got the new id.
+    /// A session that only changed its id has not ended. If this node brought just that change, the other members would look for the
+    /// session under its new id, but have no content there. Perhaps no browser even got the new id.
     /// </remarks>
     protected SessionEnd? FinalEndOf(SessionState state)
     {
         var end = state.End;
-        for (var hops = 0; hops < SessionRequest.MaxHops && end is { IsInvalidated: false, Move: { } move }; hops++) end = EndOf(move.Target);
+        for (var hops = 0; hops < SessionRequest.MaxHops && end is { IsInvalidated: false, Move: { } move }; hops++)
+            end = EndOf(move.Target);
         return end is { Move: null } or { IsInvalidated: true } ? end : null;
     }
 
@@ -49,7 +50,7 @@ internal sealed record StoredSessions(IReadOnlyDictionary<SessionId, SessionStat
     /// The sessions to bring along: all, or only invalidated ones. The id of a session that expired long ago may be in use again.
     /// </summary>
     /// <param name="isWhole">Whether all sessions may return.</param>
-    /// <param name="clock">Nobody has measured the time while the node was off, so the wall clock says how long a session has been idle.</param>
+    /// <param name="clock">Its wall time says how long a session has been idle, because the node was off meanwhile.</param>
     public IEnumerable<SessionPiece> ToBring(bool isWhole, TimeProvider clock) => States
         .Where(session => isWhole || FinalEndOf(session.Value) is { IsInvalidated: true })
         .Select(session => new SessionPiece(session.Key, session.Value) { IdleFor = session.Value.IdleAt(clock.GetUtcNow()) });

@@ -68,7 +68,8 @@ internal sealed class SharedNodeState(MemberId self)
     }
 
     /// <summary>The last contacts of those earlier lives that were in this process.</summary>
-    public IEnumerable<LastContact> FormerContacts => Former.OfType<PreviousIncarnation>().Select(life => life.Contact).OfType<LastContact>();
+    public IEnumerable<LastContact> FormerContacts =>
+        Former.OfType<PreviousIncarnation>().Select(life => life.Contact).OfType<LastContact>();
 
     /// <summary>What to do with the sessions from the folder; null while that is unknown. The life cycle sets it.</summary>
     public FolderVerdict? FolderVerdict

@@ -58,7 +58,11 @@ internal sealed class WritingNode : IRecordLog, ILogger, IDisposable
     };
 
     public SessionHandle Set(int number, string cart) => Change(number, state => state.Write(
-        new() { Created = state.Created ?? Clock.GetUtcNow(), Attributes = new Dictionary<string, byte[]?> { ["cart"] = Encoding.UTF8.GetBytes(cart) } },
+        new()
+        {
+            Created = state.Created ?? Clock.GetUtcNow(),
+            Attributes = new Dictionary<string, byte[]?> { ["cart"] = Encoding.UTF8.GetBytes(cart) },
+        },
         Clock.GetUtcNow(),
         A.Incarnation).State);
 

@@ -60,6 +60,33 @@ public sealed class FolderRulesTests
     }
 
     [Fact]
+    public void A_member_whose_sessions_have_not_started_is_waited_for_and_outdates_no_folder()
+    {
+        var b = Start(Three, Folder(minutesAgo: 600), C, B, A);
+        b.AnswersWithoutCard(A);
+        Says(b, C, new(Folder(minutesAgo: 601), null));
+
+        b.Run(150);
+        Assert.Contains("only 2 of 3 are back", b.Awaited, StringComparison.Ordinal);
+        b.Run(5);
+
+        Assert.True(b.Life.Folder.Verdict is { IsRecent: true, MissingFolders: 1 });
+    }
+
+    [Fact]
+    public void A_member_with_sessions_and_without_cards_counts_as_the_first_release_only_after_a_while()
+    {
+        var b = Start(Three, Folder(minutesAgo: 600), B, A);
+        b.AnswersWithoutCard(A, hasSessions: true);
+
+        b.Run(30);
+        Assert.Null(b.Life.Folder.Verdict);
+        b.Run(1);
+
+        Assert.False(b.Life.Folder.Verdict!.IsRecent);
+    }
+
+    [Fact]
     public void A_node_that_ran_apart_has_missed_the_ends_since_it_was_parted()
     {
         var b = Start(Three, Folder(minutesAgo: 1, B) with { ApartSince = Now.AddHours(-1) }, B, A);

@@ -47,8 +47,8 @@ internal sealed class LifeOfB
         Life.OnCard(card, Here, Now);
     };
 
-    public void AnswersWithoutCard(MemberId member) =>
-        _answers[member.Address] = () => Life.Nodes.OnAnswerWithoutCard(member.Address, hasSessions: false, Now);
+    public void AnswersWithoutCard(MemberId member, bool hasSessions = false) =>
+        _answers[member.Address] = () => Life.Nodes.OnAnswerWithoutCard(member.Address, hasSessions, Now);
 
     public void Finds(MemberId member, Finding finding) =>
         _answers[member.Address] = () => Life.Nodes.OnProbe(member.Address, finding, name: null, Now);
