@@ -1,4 +1,4 @@
-namespace Akka.Sessions.Node;
+namespace Akka.Sessions.SharedState;
 
 /// <summary>What one life of this node leaves to the next one. A new process has only what is in its folder.</summary>
 /// <param name="Counters">The counters, which go on counting.</param>
@@ -19,20 +19,4 @@ internal sealed record RestartState(SessionCounters Counters, IReadOnlyList<Form
     /// <summary>Returns what a process with a folder begins with.</summary>
     public static RestartState FromFolder(StoredSessions? stored) =>
         new(new(), stored is null ? [] : [stored], IsDrained: false) { HasFolder = true };
-}
-
-/// <summary>What has ended a life of this node.</summary>
-internal enum EndCause
-{
-    /// <summary>The cluster has removed the node, or the node has downed itself.</summary>
-    Removed,
-
-    /// <summary>Somebody told the node to leave, so it must not come back by itself.</summary>
-    Left,
-
-    /// <summary>Code in this process has ended the actor system.</summary>
-    Terminated,
-
-    /// <summary>Akka.NET has ended the actor system, for example because of a certificate.</summary>
-    Failed,
 }
