@@ -85,7 +85,9 @@ internal sealed class EntryLink
     }
 
     private static string[] LeftOutOf(IReplicatedSession session) =>
-        session.Scope(UserFingerprint.ScopeName).TryGetValue(LeftOut, out var names) ? JsonSerializer.Deserialize<string[]>(names.Span)! : [];
+        session.Scope(UserFingerprint.ScopeName).TryGetValue(LeftOut, out var names)
+            ? JsonSerializer.Deserialize<string[]>(names.Span)!
+            : [];
 
     // Returns whether the entry has changed.
     private static bool Export(IReplicatedSession session, OldEntry entry)
@@ -148,10 +150,10 @@ internal sealed class EntryLink
     // Returns whether the note has changed.
     private bool WriteNote(IReplicatedSession session)
     {
-        var noted = EntryNote.In(session);
-        if (_note is null || _note == noted) return false;
-        if (_shownId is not null && noted is null) ShownId.Keep(session, _shownId, _store.Log);
-        return TryNote(session, EntryNote.Name, _note.ToBytes());
+        if (_note?.ToBytes() is not { } note) return false;
+        var isNoted = session.Scope(UserFingerprint.ScopeName).TryGetValue(EntryNote.Name, out var noted);
+        if (!isNoted && _shownId is not null) ShownId.Keep(session, _shownId, _store.Log);
+        return !noted.Span.SequenceEqual(note) && TryNote(session, EntryNote.Name, note);
     }
 
     private bool TryNote(IReplicatedSession session, string name, byte[] value)

@@ -36,6 +36,7 @@ internal static partial class Log
         + "you remove MoveAkkaSessionsFromCache(), or copy the keys to another place")]
     public static partial void KeysOnlyInRedis(this ILogger log);
 
-    [LoggerMessage(4107, LogLevel.Warning, "The Data Protection keys of the old nodes could not be read. This node uses those of its cluster")]
+    [LoggerMessage(4107, LogLevel.Warning,
+        "The Data Protection keys of the old nodes could not be read. This node uses those of its cluster")]
     public static partial void OldKeysNotRead(this ILogger log, Exception cause);
 }

@@ -45,8 +45,8 @@ internal sealed class MoveChecks(IServiceProvider services, WebSideMarker marker
                 + "AkkaSessionsOptions.Cookie another name, and keep that name after the move.";
         if (usual.IdleTimeout != old.IdleTimeout)
             yield return $"With {Line}, both stores need the same idle timeout, or a session that has ended in one comes back from the "
-                + $"other. AddSession has {old.IdleTimeout}, and AddAkkaSessions has {usual.IdleTimeout}. Set AkkaSessionsOptions.IdleTimeout "
-                + $"to {old.IdleTimeout}.";
+                + $"other. AddSession has {old.IdleTimeout}, and AddAkkaSessions has {usual.IdleTimeout}. Set "
+                + $"AkkaSessionsOptions.IdleTimeout to {old.IdleTimeout}.";
     }
 
     private IEnumerable<string> OfSignIns()
@@ -56,8 +56,9 @@ internal sealed class MoveChecks(IServiceProvider services, WebSideMarker marker
                 + "AddAkkaSessionTickets(tickets => tickets.AcceptWholeTickets = true), and keep that after the move.";
         var keys = Options<KeyManagementOptions>().XmlRepository;
         if (keys is SharedKeyRepository and not MovingKeyRepository)
-            yield return $"With {Line}, PersistKeysToAkkaSessions() needs the Data Protection keys of the old nodes, or everybody is signed "
-                + "out. Keep their line, such as PersistKeysToStackExchangeRedis(…), or name their folder with PersistKeysToFileSystem(…).";
+            yield return $"With {Line}, PersistKeysToAkkaSessions() needs the Data Protection keys of the old nodes, or everybody is "
+                + "signed out. Keep their line, such as PersistKeysToStackExchangeRedis(…), or name their folder with "
+                + "PersistKeysToFileSystem(…).";
         if (keys?.GetType().Name.Contains("Redis", StringComparison.Ordinal) is true) log.KeysOnlyInRedis();
     }
 

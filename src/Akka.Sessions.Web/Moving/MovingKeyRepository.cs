@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Akka.Sessions.Web.Moving;
 
 /// <summary>
-/// Copies the Data Protection keys of the old nodes into the cluster, and stores new keys in both places. It copies no key back, because two
-/// nodes could do so at once, and Data Protection refuses a repository that has a key twice.
+/// Copies the Data Protection keys of the old nodes into the cluster, and stores new keys in both places. It copies no key back, because
+/// two nodes could do so at once, and Data Protection refuses a repository that has a key twice.
 /// </summary>
 internal sealed class MovingKeyRepository(
     IXmlRepository old, SharedKeyRing ring, IHostApplicationLifetime lifetime, ILogger<SharedKeyRepository> log)
@@ -21,7 +21,7 @@ internal sealed class MovingKeyRepository(
     private readonly CancellationToken _stopping = lifetime.ApplicationStopping;
     private readonly ILogger _log = log;
 
-    /// <summary>Does nothing unless the application has both <c>PersistKeysToAkkaSessions()</c> and another repository, in any order.</summary>
+    /// <summary>For an application that has both <c>PersistKeysToAkkaSessions()</c> and another repository, in any order.</summary>
     public static void Install(KeyManagementOptions options, IServiceProvider services)
     {
         if (services.GetService<SharedKeyRepository>() is not { } shared) return;

@@ -6,7 +6,7 @@ namespace Akka.Sessions.Web.Moving;
 
 /// <summary>
 /// The move for one request behind <c>UseAkkaSessions()</c>. The old cookie implies an id, which gets a state in the
-/// <see cref="SessionBinding"/> like any other. So leases, sign-ins and stand-ins work as ever, and the old cookie follows the session cookie.
+/// <see cref="SessionBinding"/> like any other. So leases, sign-ins and stand-ins work as ever.
 /// </summary>
 internal sealed class MovingRequest(
     HttpContext context, RequestSession request, WebSessions sessions, OldStore store, OldCookies cookies) : IRequestMirror

@@ -25,7 +25,7 @@ internal sealed record OldCookie(string Key, byte[] Encrypted)
 
     public bool IsOfOldNode => !Key.StartsWith(OwnPrefix, StringComparison.Ordinal);
 
-    /// <summary>The ids under which the entry is taken over. There are several, because an id that has expired can't be used again.</summary>
+    /// <summary>The ids under which the entry is taken over. There are several, because an expired id can't be used again.</summary>
     public IEnumerable<SessionId> Ids =>
         Enumerable.Range(0, StoreSessionKey.Generations).Select(new StoreSessionKey(Convert.ToHexString(Encrypted)).IdOf);
 
@@ -69,7 +69,7 @@ internal sealed class OldCookies(CookieBuilder cookie, IDataProtectionProvider p
 }
 
 /// <summary>
-/// The old cookie of one request. Decrypting it takes a tenth of a request's time. So a session remembers the signature of its cookie, and
+/// The old cookie of one request. Decrypting it is slow. So a session remembers the signature of its cookie, and
 /// a request that has found the session by its id needn't decrypt the cookie to know the key.
 /// </summary>
 internal sealed class CarriedOldCookie(OldCookies cookies, string? text)

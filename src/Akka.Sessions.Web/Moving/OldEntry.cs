@@ -20,14 +20,14 @@ internal sealed class OldEntry
 
     private readonly Bytes _bytes;
     private readonly ISession _session;
-    private readonly Dictionary<string, byte[]> _attributes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, byte[]> _attributes;
 
     private OldEntry(byte[]? content, long? version)
     {
         (_bytes, Version) = (new() { Content = content }, version);
         _session = new DistributedSessionStore(_bytes, NullLoggerFactory.Instance)
             .Create("entry", TimeSpan.MaxValue, Timeout.InfiniteTimeSpan, static () => true, isNewSessionKey: true);
-        foreach (var name in _session.Keys) _attributes[name] = _session.Get(name)!;
+        _attributes = _session.Keys.ToArray().ToDictionary(name => name, name => _session.Get(name)!, StringComparer.Ordinal);
         Hash = content is null || version is not null ? "" : Convert.ToHexString(SHA256.HashData(content), 0, 16);
     }
 

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Sessions.Web.Requests;
 
-/// <summary>A store outside the cluster, through which other servers read and write the same sessions. Most applications have none.</summary>
+/// <summary>A store outside the cluster, through which other servers use the same sessions. Most applications have none.</summary>
 internal interface ISessionMirror
 {
     /// <summary>For a request behind <c>UseAkkaSessions()</c>.</summary>

@@ -1,8 +1,8 @@
 namespace Akka.Sessions.Web.Tests.Explorer;
 
 /// <summary>
-/// Plays one order while the sessions move in from a cache, so that each request may go to an old node. Mallory has planted the cookies with
-/// which Ann begins. It throws a <see cref="BrokenPromiseException"/>.
+/// Plays one order while the sessions move in from a cache, so that each request may go to an old node. Mallory has planted the cookies
+/// with which Ann begins. It throws a <see cref="BrokenPromiseException"/>.
 /// </summary>
 internal sealed class MoveTrial(ModelShop shop, Order order)
 {
@@ -115,7 +115,8 @@ internal sealed class MoveTrial(ModelShop shop, Order order)
     private void CheckPlantedCookies(int signIn, Seen last)
     {
         Check(last.User == Trial.Ann, "Ann is signed out");
-        string[] secrets = ["secret", "last", .. All.Where(at => _exchanges[at].User == Trial.Ann && IsBefore(signIn, at)).Select(at => $"#{at}")];
+        var secrets = All.Where(at => _exchanges[at].User == Trial.Ann && IsBefore(signIn, at)).Select(at => _exchanges[at].Name)
+            .Concat(["secret", "last"]);
         var spies = All.Where(at => _exchanges[at].User == Trial.Mallory).Select(at => _exchanges[at].Seen!)
             .Concat([Serve(Trial.Mallory, Act.Read, "spy", ModelShop.OldNode), Serve(Trial.Mallory, Act.Read, "spy", node: 0)]);
         Check(!spies.SelectMany(spy => spy.Keys).Intersect(secrets).Any(), "A planted cookie has reached a signed-in session");

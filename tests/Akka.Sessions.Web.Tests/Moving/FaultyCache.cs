@@ -32,7 +32,8 @@ internal sealed class FaultyCache : IDistributedCache, IXmlRepository
         AddKeysTo(keys);
     }
 
-    public void AddKeysTo(IDataProtectionBuilder keys) => keys.Services.Configure<KeyManagementOptions>(options => options.XmlRepository = this);
+    public void AddKeysTo(IDataProtectionBuilder keys) =>
+        keys.Services.Configure<KeyManagementOptions>(options => options.XmlRepository = this);
 
     public void Fail() => Outcome = Task.FromException(new IOException("The cache is down."));
 

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Web.Tests.Moving;
 
@@ -24,8 +25,8 @@ public sealed class MoveStartTests
 
         string[] advice =
         [
-            "absolute-timeout must be off", "Give AkkaSessionsOptions.Cookie another name", "Set AkkaSessionsOptions.IdleTimeout to 00:20:00",
-            "AcceptWholeTickets = true", "needs the Data Protection keys of the old nodes",
+            "absolute-timeout must be off", "Give AkkaSessionsOptions.Cookie another name", "AcceptWholeTickets = true",
+            "Set AkkaSessionsOptions.IdleTimeout to 00:20:00", "needs the Data Protection keys of the old nodes",
         ];
         Assert.All(advice, part => Assert.Contains(part, refusal.Message, StringComparison.Ordinal));
     }
@@ -36,6 +37,7 @@ public sealed class MoveStartTests
     public async Task Without_the_cache_of_the_old_nodes_the_host_does_not_start(bool hasOwnCache)
     {
         var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
         builder.Services.MoveAkkaSessionsFromCache();
         if (hasOwnCache) builder.Services.AddAkkaDistributedCache();
         await using var app = builder.Build();

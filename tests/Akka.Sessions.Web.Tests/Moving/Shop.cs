@@ -25,7 +25,6 @@ internal enum Stage
 internal sealed class Shop(Action<IDataProtectionBuilder> oldStore) : IAsyncDisposable
 {
     public const string OldCookie = ".Shop.Session";
-    public const string TicketCookie = "who";
 
     private readonly LogLines _log = new();
 
@@ -47,7 +46,8 @@ internal sealed class Shop(Action<IDataProtectionBuilder> oldStore) : IAsyncDisp
 
     public async Task<ShopNode> AddAsync(Stage stage)
     {
-        var system = stage is Stage.Old ? null : ActorSystem.Create("web", ConfigurationFactory.ParseString(Hocon).WithFallback(WebNode.Hocon));
+        var config = ConfigurationFactory.ParseString(Hocon).WithFallback(WebNode.Hocon);
+        var system = stage is Stage.Old ? null : ActorSystem.Create("web", config);
         var node = new ShopNode(stage, Build(stage, system), system);
         Nodes.Add(node);
         await node.App.StartAsync();
@@ -96,7 +96,8 @@ internal sealed class Shop(Action<IDataProtectionBuilder> oldStore) : IAsyncDisp
         builder.WebHost.UseKestrel().UseUrls("http://127.0.0.1:0");
         var services = builder.Services;
         var keys = services.AddDataProtection().SetApplicationName("shop");
-        services.AddAntiforgery().AddAuthentication("Cookies").AddCookie(who => who.Cookie.Name = TicketCookie);
+        services.AddAntiforgery().AddAuthentication("Cookies").AddCookie(cookie => cookie.Events.OnValidatePrincipal = ticket =>
+            Task.FromResult(ticket.ShouldRenew = ticket.Request.Path == "/renew"));
         if (stage is not Stage.New) oldStore(keys);
         if (stage is not Stage.New || IsPlain) services.AddSession(session => session.Cookie.Name = OldCookie);
         if (stage is Stage.Moving) services.MoveAkkaSessionsFromCache();

@@ -60,6 +60,7 @@ internal static class ShopPages
                 break;
         }
 
-        await http.Response.WriteAsync(text ?? $"{http.User.Identity?.Name}|{string.Join(',', session.Keys.Order(StringComparer.Ordinal))}");
+        text ??= $"{http.User.Identity?.Name}|{string.Join(',', session.Keys.Order(StringComparer.Ordinal))}";
+        await http.Response.WriteAsync(text);
     }
 }

@@ -150,13 +150,15 @@ public sealed class TwoCookiesTests(MixedShop shop) : SharedCartTests(shop), ICl
         Assert.Equal(1 + 1 + 2, Mixed.Cache.Calls.Count(KeyOf(visitor).Equals));
     }
 
-    [Fact]
-    public async Task A_ticket_stays_in_its_cookie_until_a_new_node_stores_it()
+    [Theory]
+    [InlineData("/renew")]
+    [InlineData("/login/bob")]
+    public async Task A_ticket_stays_in_its_cookie_until_a_new_node_stores_it(string path)
     {
-        var visitor = await Visitor.AfterAsync((Old, "/login/ann"), (Moving, "/login/bob"));
+        var visitor = await Visitor.AfterAsync((Old, "/login/ann"), (Moving, "/login/bob"), (Moving, path));
         await visitor.SeesAsync("bob|", Old, Moving, New);
 
-        var copy = (await visitor.ThenAsync((New, "/login/bob"))).Copy();
+        var copy = (await visitor.ThenAsync((New, path))).Copy();
         await copy.SeesAsync("bob|", Moving);
         await visitor.GetAsync(Moving, "/logout");
 
