@@ -21,6 +21,21 @@ public sealed class TombstoneCleanupTests : ILogger
         Assert.Equal(2, _logged.Count(id => id == 2006));
     }
 
+    [Fact]
+    public void An_end_is_remembered_while_another_store_may_have_the_session()
+    {
+        var member = new ManagerInMemory(SettingsTests.Read("") with { LeastEndRetention = TimeSpan.FromHours(2) });
+        member.See();
+        member.Tell(Ended(1));
+        member.Forget();
+
+        member.Forget(TimeSpan.FromHours(1));
+        Assert.True(member.Shared.Sessions.HasEnded(Pieces.Id(1)));
+
+        member.Forget(TimeSpan.FromHours(2));
+        Assert.False(member.Shared.Sessions.HasEnded(Pieces.Id(1)));
+    }
+
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;
 
     bool ILogger.IsEnabled(LogLevel logLevel) => true;
