@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Akka.Sessions.Benchmarks.Caching;
 using Akka.Sessions.Benchmarks.Copies;
+using Akka.Sessions.Benchmarks.Folders;
 using Akka.Sessions.Benchmarks.Interruption;
 using Akka.Sessions.Benchmarks.Latency;
 using Akka.Sessions.Benchmarks.Lookup;
@@ -77,6 +78,7 @@ var cache = new Command("cache", "What an entry of the distributed cache costs, 
 cache.SetAction((_, cancellationToken) => CacheRun.PrintAsync(Console.Out, cancellationToken));
 
 var copies = CopiesCommand.Make();
+var folder = FolderCommand.Make();
 
 var kill = new Command("kill", "How many sessions lose an answered write when the node that wrote it is killed under full load.") { build };
 kill.SetAction((arguments, cancellationToken) => KillRun.PrintAsync(Console.Out, arguments.GetValue(build), cancellationToken));
@@ -108,7 +110,7 @@ Command[] children =
 
 var all = new RootCommand("Measures Akka.Sessions: all, or what is named. Run in Release.")
 {
-    web, load, latency, cache, copies, kill, interruption, outage, idle, scale, grow, lookup, micro,
+    web, load, latency, cache, copies, folder, kill, interruption, outage, idle, scale, grow, lookup, micro,
 };
 foreach (var child in children) all.Add(child);
 all.SetAction(async (_, cancellationToken) =>
@@ -117,6 +119,7 @@ all.SetAction(async (_, cancellationToken) =>
     await LatencyRun.PrintAsync(Console.Out, cancellationToken);
     await CacheRun.PrintAsync(Console.Out, cancellationToken);
     await CopiesCommand.PrintAllAsync(Console.Out, cancellationToken);
+    await FolderCommand.PrintAllAsync(Console.Out, cancellationToken);
     await KillRun.PrintAsync(Console.Out, build: null, cancellationToken);
     await InterruptionRun.PrintAsync(Console.Out, rounds: 3, TimeSpan.FromMinutes(1), build: null, cancellationToken);
     await IdleRun.PrintAsync(Console.Out, IdleRun.Variants, cancellationToken);

@@ -4,8 +4,9 @@ using Akka.Sessions.Hosting;
 using Akka.Sessions.Web;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
+using Microsoft.AspNetCore.Http.Features;
 
-// The application of 'eng/RollingUpdate --secret'. With --Hosting=true, its sessions use the actor system of Akka.Hosting.
+// The application of eng/KillAll and 'eng/RollingUpdate --secret'. With --Hosting=true, its sessions use Akka.Hosting's actor system.
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft", LogLevel.Critical);
 if (builder.Configuration.GetValue<bool>("Hosting")) builder.Services.AddAkka("carts", (akka, services) => akka.WithSessions(services));
@@ -21,6 +22,11 @@ app.MapGet("/add", (HttpContext http) =>
     http.Session.SetInt32("apples", apples);
     return apples;
 });
+app.MapGet("/items", (HttpContext http) => string.Join(' ', http.Session.Keys));
+app.MapGet("/put", (HttpContext http, string item) => http.Session.SetString(item, item));
+app.MapGet("/remove", (HttpContext http, string item) => http.Session.Remove(item));
+app.MapGet("/sign-out", async http =>
+    await http.Features.GetRequiredFeature<IReplicatedSessionFeature>().InvalidateAsync(http.RequestAborted));
 app.MapGet("/protect", (string text, IDataProtectionProvider keys) => keys.CreateProtector("token").Protect(text));
 app.MapGet("/unprotect", (string text, IDataProtectionProvider keys) => keys.CreateProtector("token").Unprotect(text));
 app.MapGet("/sessions", (ISessionManager sessions) => sessions.Status.SessionCount).WithoutSession();

@@ -68,6 +68,7 @@ internal sealed class Servers(
         var ports = FreePorts.Find(2);
         if (_seed == 0) _seed = ports[1];
         Ports.Add(ports[0]);
+        if (folder is not "" && kind is not SessionKind.Kept) _environment["AkkaSessions__Folder"] = Path.Combine(folder, $"{Count}");
         var arguments = new ServerArguments(kind, ports[0], ports[1], _seed, bytes, folder, hocon);
         _processes.Add(ChildProcess.Start("server", arguments.Words(), build: build, environment: _environment));
         _clients.Add(new() { BaseAddress = new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{ports[0]}")), Timeout = Timeout.InfiniteTimeSpan });

@@ -10,6 +10,11 @@ internal abstract class Load(Browser[] browsers) : IDisposable
     internal const int Browsers = 100;
     internal const string Full = "full";
 
+    private int _requests;
+
+    /// <summary>If there are any, each request has the cookies of the next of these people.</summary>
+    internal IReadOnlyList<Dictionary<string, string>> People { get; set; } = [];
+
     /// <param name="rate">Requests per second, or <see cref="Full"/>.</param>
     /// <param name="port">The server.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -29,6 +34,12 @@ internal abstract class Load(Browser[] browsers) : IDisposable
     public void Dispose()
     {
         foreach (var browser in browsers) browser.Dispose();
+    }
+
+    protected Browser AsNextPerson(Browser browser)
+    {
+        if (People.Count > 0) browser.Cookies = People[Interlocked.Increment(ref _requests) % People.Count];
+        return browser;
     }
 
     protected abstract Task<List<double>> RepeatAsync(
@@ -55,7 +66,7 @@ internal sealed class FullLoad(Browser[] browsers) : Load(browsers)
             var times = new List<double>();
             while (Stopwatch.GetElapsedTime(start) is var sent && sent < duration)
             {
-                await browser.GetAsync(path, cancellationToken);
+                await AsNextPerson(browser).GetAsync(path, cancellationToken);
                 times.Add((Stopwatch.GetElapsedTime(start) - sent).TotalMicroseconds);
             }
 
@@ -93,7 +104,7 @@ internal sealed class SteadyLoad(Browser[] browsers, int rate) : Load(browsers)
                 cancellationToken.ThrowIfCancellationRequested();
                 var planned = Lead + TimeSpan.FromSeconds((double)request / rate);
                 while (planned - Stopwatch.GetElapsedTime(start) is { Ticks: > 0 } left) Libc.Sleep(left);
-                browser.GetBlocking(path);
+                AsNextPerson(browser).GetBlocking(path);
                 times.Add((Stopwatch.GetElapsedTime(start) - planned).TotalMicroseconds);
             }
 
