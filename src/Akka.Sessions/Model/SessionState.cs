@@ -69,7 +69,7 @@ internal sealed class SessionState : IEquatable<SessionState>
     public Stamp HighestStamp { get; }
 
     private bool HasNoContent =>
-        Attributes.Count == 0 && _created == 0 && _lastAccessed == 0 && Properties == SessionProperties.None;
+        _created == 0 && _lastAccessed == 0 && Attributes.Count == 0 && Properties == SessionProperties.None;
 
     /// <summary>Creates an ended session of which nothing but the end is known.</summary>
     public static SessionState Ended(SessionEnd end) => new(AttributeSet.Empty, 0, 0, SessionProperties.None, end, default);

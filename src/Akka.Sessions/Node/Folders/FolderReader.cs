@@ -53,7 +53,10 @@ internal sealed class FolderReader
     {
         try
         {
-            return files.Read(Take);
+            var records = new RecordDecoder(Take);
+            var damage = files.Read(records.Add);
+            records.Flush();
+            return damage;
         }
         catch (WireFormatException e)
         {
@@ -64,12 +67,12 @@ internal sealed class FolderReader
         }
     }
 
-    private void Take(RecordKind kind, ReadOnlyMemory<byte> content)
+    private void Take(RecordKind kind, ReadOnlyMemory<byte> content, IReadOnlyList<SessionPiece> pieces)
     {
         switch (kind)
         {
-            case RecordKind.Session: TakeSession(PieceCodec.Read(content, PieceCodec.NoAuthor)); break;
-            case RecordKind.Accesses: TakeAccesses(PieceCodec.Read(content, PieceCodec.NoAuthor)); break;
+            case RecordKind.Session: TakeSession(pieces); break;
+            case RecordKind.Accesses: TakeAccesses(pieces); break;
             case RecordKind.Key: _keys.Add(Encoding.UTF8.GetString(content.Span)); break;
             case RecordKind.Contact: _card = ClusterMergeFormat.ReadCard(content.Span); break;
             case RecordKind.RewriteBegun: (_earlier, _states) = (All(), []); break;

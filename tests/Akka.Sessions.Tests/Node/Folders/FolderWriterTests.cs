@@ -47,6 +47,23 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public void The_last_record_of_a_session_counts_when_several_threads_decode_the_folder()
+    {
+        var cart = new string('x', 10_000);
+        using (var node = Start(roundBytes: 16 * 1024 * 1024))
+        {
+            for (var round = 0; round < 7; round++)
+            {
+                for (var number = 0; number < 70; number++) node.Set(number, $"{cart} {number} {round}");
+                node.Write();
+            }
+        }
+
+        using var next = Start();
+        Assert.All(Enumerable.Range(0, 70), number => Assert.Equal($"{cart} {number} 6", next.FoundCart(number)));
+    }
+
+    [Fact]
     public void An_idle_node_writes_only_every_ten_seconds()
     {
         using var node = Start();
