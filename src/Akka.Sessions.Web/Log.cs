@@ -122,8 +122,9 @@ internal static partial class Log
 
     [LoggerMessage(4051, LogLevel.Warning,
         "This cluster has no Data Protection key, so a new one is created. PersistKeysToAkkaSessions() keeps keys only while a node runs, "
-        + "and what earlier keys have protected is unreadable for good. That is harmless for sign-ins and forms. If the application "
-        + "protects values that it stores, such as in a database, keep the keys elsewhere, for example with PersistKeysToFileSystem(…)")]
+        + "or in AkkaSessions:Folder. What earlier keys have protected is unreadable for good. That is harmless for sign-ins and forms. If "
+        + "the application protects values that it stores, such as in a database, keep the keys elsewhere, for example with "
+        + "PersistKeysToFileSystem(…)")]
     public static partial void KeysEndWithCluster(this ILogger log);
 
     [LoggerMessage(4026, LogLevel.Warning,
@@ -143,6 +144,9 @@ internal static partial class Log
     [LoggerMessage(4037, LogLevel.Information,
         "In development, sessions survive a restart, but not those of this process. {Reason}")]
     public static partial void NotKeptInDevelopment(this ILogger log, string reason);
+
+    [LoggerMessage(4039, LogLevel.Information, "Sessions of an earlier process in development are dropped, because of {Path}. {Reason}")]
+    public static partial void DroppedInDevelopment(this ILogger log, string path, string reason);
 
     [LoggerMessage(4030, LogLevel.Warning,
         "A request for the live page at {Path} got a 404, because the application does not say who may see the page. Call "

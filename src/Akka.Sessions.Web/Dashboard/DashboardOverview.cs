@@ -26,13 +26,16 @@ internal sealed record DashboardOverview(
     /// <summary>Live sessions of all members.</summary>
     public int SessionsInCluster { get; init; }
 
+    /// <inheritdoc cref="SessionManagerStatus.IsFolderFailing"/>
+    public bool IsFolderFailing { get; init; }
+
     public static DashboardOverview Of(SessionManagerStatus status, SessionStatistics statistics, MetricsRates rates)
     {
         var peers = statistics.Peers.ToDictionary(peer => peer.Member);
         return new(
             status.Self?.ToString(), StateOf(status), status.IsReady, status.IsDraining, status.SessionCount,
             [.. status.Members.Select(member => Describe(member, status, peers.GetValueOrDefault(member)))], rates, statistics,
-            DashboardSetting.Of(status.Differences), status.IsCacheFailing);
+            DashboardSetting.Of(status.Differences), status.IsCacheFailing) { IsFolderFailing = status.IsFolderFailing };
     }
 
     private static DashboardNode Describe(MemberId member, SessionManagerStatus status, PeerStatistics? peer)

@@ -1,7 +1,6 @@
-using Akka.Sessions.BackupCache;
+using Akka.Sessions.Folders;
 using Akka.Sessions.Hosting;
 using Akka.Sessions.Node;
-using Akka.Sessions.Web.BackupCache;
 using Akka.Sessions.Web.Circuits;
 using Akka.Sessions.Web.Health;
 using Akka.Sessions.Web.Requests;
@@ -32,7 +31,8 @@ internal static class WebSideServices
         services.TryAddSingleton<ISessionValueSerializer, JsonValueSerializer>();
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<ISharedKeys, DataProtectionKeys>();
-        services.TryAddSingleton<IDevelopmentCache, DevelopmentFolder>();
+        services.TryAddSingleton<ProfileFolder>();
+        services.AddSingleton<OpenDevelopmentFolder>(static provider => provider.GetRequiredService<ProfileFolder>().Open);
         services.AddSingleton<StopWebServer>(static provider =>
             provider.GetService<IServer>() is { } server ? server.StopAsync : static _ => Task.CompletedTask);
         services.AddMetrics();

@@ -22,17 +22,6 @@ internal sealed class SharedKeyRing : ISharedKeyRing
     /// <summary>All keys that this process has met. It is another object as soon as there are more.</summary>
     public ImmutableHashSet<string> Known => _known;
 
-    /// <summary>Keeps the keys for the next process on a developer's machine. Set it before the node starts.</summary>
-    public IDevelopmentCache? Cache
-    {
-        get;
-        set
-        {
-            field = value;
-            if (value is not null) _known = [.. value.Keys];
-        }
-    }
-
     private SessionNode Node => _node ?? throw new InvalidOperationException(
         "The nodes share the keys together with the sessions, which start with the host. Keys cannot be read or added before that.");
 
@@ -135,7 +124,6 @@ internal sealed class SharedKeyRing : ISharedKeyRing
             var known = _known.Union(found);
             added = known.Count - _known.Count;
             if (added > 0) _known = known;
-            if (added > 0 && Cache is not null) Cache.Keys = known;
         }
 
         if (added > 0) Node.Log.KeysLearnt(added, Known.Count);

@@ -39,6 +39,14 @@ public sealed class LivePartsTests
     }
 
     [Fact]
+    public void A_folder_that_fails_shows()
+    {
+        var parts = PartsOf(new FakeSessionManager().Status with { IsFolderFailing = true }, Figures.None);
+
+        Assert.Contains("The folder accepts no changes.", parts["node"], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_cache_that_fails_shows()
     {
         var parts = PartsOf(new FakeSessionManager().Status with { IsCacheFailing = true }, Figures.None);

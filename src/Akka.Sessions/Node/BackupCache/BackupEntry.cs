@@ -26,6 +26,10 @@ internal static class BackupEntry
     public static string KeyOf(SessionId id, string context = DefaultContext) =>
         context == DefaultContext ? $"akka.sessions:{HashOf(id)}" : $"akka.sessions:{context}:{HashOf(id)}";
 
+    /// <summary>The bytes before the pieces.</summary>
+    public static byte[] HeaderOf(string context) =>
+        context == DefaultContext ? [Version] : [VersionWithContext, (byte)context.Length, .. Encoding.ASCII.GetBytes(context)];
+
     public static byte[] Write(SessionPiece whole, string context = DefaultContext) =>
         [.. HeaderOf(context), .. PieceParts.Of(whole).SelectMany(part => PieceCodec.Write(part, PieceCodec.NoAuthor))];
 
@@ -59,9 +63,6 @@ internal static class BackupEntry
 
     // Version 0.1.0 wrote hashes in this form. It must stay, although hashes of ids are shown in another form now.
     private static string HashOf(SessionId id) => Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes(id.Value)).AsSpan(0, 16));
-
-    private static byte[] HeaderOf(string context) =>
-        context == DefaultContext ? [Version] : [VersionWithContext, (byte)context.Length, .. Encoding.ASCII.GetBytes(context)];
 
     private static SessionState StateIn(SessionId id, byte[] content, string context)
     {

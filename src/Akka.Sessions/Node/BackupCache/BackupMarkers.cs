@@ -21,9 +21,6 @@ internal sealed class BackupMarkers(string context, MemberId self, BackupCacheCl
     /// <summary>Whether the cache has had everything that this member knew, and has lost nothing since.</summary>
     public bool AreBegun => Array.Exists(_written, number => number is not null);
 
-    /// <summary>Whether an entry of the cache is a mark, and not a session.</summary>
-    public static bool IsMark(string key) => key.AsSpan(key.LastIndexOf(':') + 1).Contains('.');
-
     /// <summary>Whether the cache still has the last marks of this member. After a loss, the member starts again.</summary>
     public async Task<bool> AreThereAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -12,7 +12,7 @@ internal sealed class OtherClusterDetector(string context, BackupCacheClient cac
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
 
-    // With a dot, as in every key that is not a session's.
+    // No session's key has a dot at this place.
     private readonly string _key = $"akka.sessions:{context}:cluster.member";
     private string? _replaced;
     private TimeSpan? _warnedAt;

@@ -27,7 +27,9 @@ internal sealed class SessionFolder : IAsyncDisposable
     public IReadOnlyCollection<string> Keys { get; }
 
     /// <summary>The time between two rounds. A crash loses that, and the time that the disk needs.</summary>
-    public TimeSpan Period { get; set; } = TimeSpan.FromSeconds(1);
+    public TimeSpan Period { get; private set; } = TimeSpan.FromSeconds(1);
+
+    public string Path => _files.Path;
 
     /// <inheritdoc cref="SessionManagerStatus.IsFolderFailing"/>
     public bool IsFailing => _hasFailed || (_node is not null && !_isStopping && IsDiskSilent);
@@ -38,19 +40,33 @@ internal sealed class SessionFolder : IAsyncDisposable
     /// <exception cref="SessionSettingsException">The folder can't be used. The message says why, and what to do.</exception>
     public static SessionFolder Open(string path, FolderSecrets secrets, FolderContext context)
     {
-        var began = context.Clock.GetTimestamp();
         var files = FolderFiles.Open(path, secrets);
         try
         {
-            var content = FolderReader.Read(files, context);
-            context.Log.FolderRead(content.Sessions?.LiveCount ?? 0, content.Keys.Count, path, context.Clock.GetElapsedTime(began));
-            return new(files, context, content);
+            return Read(files, context);
         }
         catch
         {
             files.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Reads files that are open already. Unless this fails, the folder owns the files.</summary>
+    /// <inheritdoc cref="Open" path="/exception"/>
+    public static SessionFolder Read(FolderFiles files, FolderContext context)
+    {
+        var began = context.Clock.GetTimestamp();
+        var content = FolderReader.Read(files, context);
+        context.Log.FolderRead(content.Sessions?.LiveCount ?? 0, content.Keys.Count, files.Path, context.Clock.GetElapsedTime(began));
+        return new(files, context, content);
+    }
+
+    /// <summary>A developer may kill the process right after a request, and doesn't want to wait for nodes that had joined it.</summary>
+    public void UseInDevelopment()
+    {
+        Period = TimeSpan.FromMilliseconds(200);
+        if (_stored is { } stored) _stored = stored with { Summary = stored.Summary with { ClusterSize = 1 } };
     }
 
     /// <summary>Returns what the first life of the node begins with. The folder forgets the sessions, to free their memory.</summary>
@@ -103,3 +119,7 @@ internal sealed class SessionFolder : IAsyncDisposable
         _closed.SetResult();
     }
 }
+
+/// <summary>Opens the application's folder in the developer's profile. The web side has one.</summary>
+/// <returns>Null if this process can't have the folder. Then the reason is logged.</returns>
+internal delegate SessionFolder? OpenDevelopmentFolder(FolderContext context);

@@ -135,7 +135,7 @@ internal sealed class SessionsHostedService(
         var config = NodeConfig.Complete(typed, place);
         // The settings are checked before anything is started.
         var settings = SettingsIn(config, typed);
-        if (place.IsAlone) settings = KeptInDevelopment(settings);
+        if (place.IsAlone) KeepInDevelopment(settings);
         return new(new OwnedActorSystem(place.SystemName, config, loggers, places.List) { Secret = secret }, settings, Recovery.NewActorSystem)
         {
             Place = place, List = places.List,
@@ -148,7 +148,7 @@ internal sealed class SessionsHostedService(
         var settings = SettingsIn(config, given.Settings.Config);
         var cluster = SystemRequirements.ClusterOf(given);
         protection.RequireSecretIn(given);
-        if (string.IsNullOrWhiteSpace(options.Value.Nodes) && JoinRequirements.IsAlone(cluster)) settings = KeptInDevelopment(settings);
+        if (string.IsNullOrWhiteSpace(options.Value.Nodes) && JoinRequirements.IsAlone(cluster)) KeepInDevelopment(settings);
         JoinRequirements.Warn(given, _log);
         var (source, place) = (new BorrowedActorSystem(given, lifetime, _log), await places.FindAsync(given));
         if ((place?.Nodes ?? source.SeedNodes).Count == 2
@@ -161,17 +161,15 @@ internal sealed class SessionsHostedService(
         return new(source, settings, recovery) { Place = place, List = places.List };
     }
 
-    // Lets the sessions of a lone node survive while its developer restarts the application. The process may be killed as soon as a request is
-    // answered, and the first request after a start reads the files while the processor is busy.
-    private SessionSettings KeptInDevelopment(SessionSettings settings)
+    // Lets the sessions of a lone node survive while its developer restarts the application.
+    private void KeepInDevelopment(SessionSettings settings)
     {
-        if (options.Value.Folder is not null) return settings;
-        if (!environment.IsDevelopment() || places.Start.Starter is not null || manager.Cache is not null) return settings;
-        if (services.GetService<IDevelopmentCache>() is not { } cache || cache.Open() is not { } folder) return settings;
-        manager.Cache = manager.Keys.Cache = cache;
-        _log.KeptInDevelopment(folder);
-        var limits = settings.Lookup.Limits with { Timeout = TimeSpan.FromSeconds(10) };
-        return settings with { CacheInterval = TimeSpan.FromMilliseconds(200), Lookup = settings.Lookup with { Limits = limits } };
+        if (!environment.IsDevelopment() || places.Start.Starter is not null) return;
+        if (options.Value.Folder is not null || manager.Cache is not null) return;
+        if (services.GetService<OpenDevelopmentFolder>()?.Invoke(new(settings, clock, _log)) is not { } folder) return;
+        folder.UseInDevelopment();
+        manager.Folder = folder;
+        _log.KeptInDevelopment(folder.Path);
     }
 
     // Nodes without a web side have no application name: they belong to the web application whose sessions they use.
