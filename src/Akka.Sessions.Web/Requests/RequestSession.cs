@@ -292,7 +292,7 @@ internal sealed class RequestSession : ISessionFeature, IReplicatedSessionFeatur
         }
 
         if (!session.HasChanges || !Binding.KeepsCookie || (Binding.SignIn is not SignInState.None && User is null)) return true;
-        if (Binding.Cookie is { State: CookieState.Unanswered, Id: { } former }) StandIn.Note(session, former, _sessions.Log);
+        StandIn.Note(session, Binding.Cookie, _sessions.Log);
         if (User is not null) UserFingerprint.Note(session, User, _sessions.Log);
         return true;
     }

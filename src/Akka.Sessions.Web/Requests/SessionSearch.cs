@@ -48,6 +48,8 @@ internal readonly struct SessionSearch(RequestSession request, WebSessions sessi
             if (candidate.Id is not { } id) continue;
             lookup = id == next.Id ? beside : await sessions.Manager.FindAsync(id, tokens?.Tokens, cancellationToken);
             tokens?.Deny(lookup.DeniedTokens);
+            if (lookup.Session is not null && StandIn.FollowsEndOf(beside.Session, id))
+                lookup = new(null, SessionEndReason.Invalidated, IsCertain: true);
             var found = candidate.After(lookup, sessions.Options.CookieGrace);
             if (cookie.Former is FormerSession.None || found.Weight > cookie.Weight) cookie = found;
             else if (found.Weight == cookie.Weight && found.State is CookieState.Superseded) cookie = found;

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Sessions.Web.Binding;
 using Microsoft.Extensions.Logging;
 
 namespace Akka.Sessions.Web.Requests;
@@ -11,9 +12,18 @@ internal static class StandIn
 {
     private const string For = "stands-in-for";
     private const string Expected = "expects-stand-in-for";
+    private const string Follows = "follows-end-of";
 
-    public static void Note(IReplicatedSession standIn, SessionId former, ILogger log) =>
-        UserFingerprint.TrySet(standIn, For, HashOf(former), log);
+    /// <summary>Records in a new session why the session cookie stays beside it.</summary>
+    public static void Note(IReplicatedSession session, CarriedCookie former, ILogger log)
+    {
+        var name = former.State is CookieState.Unanswered ? For : former.Former is FormerSession.Invalidated ? Follows : null;
+        if (name is not null && former.Id is not null) UserFingerprint.TrySet(session, name, HashOf(former.Id), log);
+    }
+
+    /// <summary>Whether the session began because that id was invalidated. A node may get the session before it hears of that end.</summary>
+    public static bool FollowsEndOf(IReplicatedSession? session, SessionId id) =>
+        session is not null && ScopeOf(session).TryGetValue(Follows, out var hash) && hash.Span.SequenceEqual(HashOf(id));
 
     public static void Detach(IReplicatedSession standIn) => ScopeOf(standIn).Remove(For);
 

@@ -44,6 +44,22 @@ public sealed class StandInTests
     }
 
     [Fact]
+    public async Task A_session_that_began_after_a_sign_out_stays_at_a_node_that_has_not_heard_of_the_sign_out()
+    {
+        await using var app = await WebApp.ServingAsync(ServeAsync);
+        var former = SessionId.New();
+        (app.Manager.Ended[former], app.Manager.EndedFor) = (SessionEndReason.Invalidated, TimeSpan.Zero);
+        var browser = app.Visit().WithSession(former);
+        await browser.GetAsync("/?cart=new");
+
+        app.Manager.Ended.Clear();
+        app.Manager.Stored[former] = new(app.Manager.Now) { Attributes = { ["cart"] = "old"u8.ToArray() } };
+
+        Assert.Equal("new ", (await browser.GetAsync()).Text);
+        Assert.Equal("new ", (await browser.GetAsync()).Text);
+    }
+
+    [Fact]
     public async Task A_planted_stand_in_gives_nothing_to_the_session_of_somebody_else()
     {
         await using var app = await WebApp.ServingAsync(ServeAsync);
