@@ -15,8 +15,8 @@ RUN dotnet publish samples/Shop -c Release --no-restore -o /shop
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 WORKDIR /shop
 COPY --from=build /shop .
-# What compose.yaml mounts here belongs to the shop.
-RUN mkdir /kept && chown $APP_UID /kept
+# The shop doesn't run as root. A new volume that Docker mounts here gets the owner of this folder.
+RUN mkdir /var/lib/shop && chown $APP_UID /var/lib/shop
 USER $APP_UID
 EXPOSE 8080 4053
 ENTRYPOINT ["dotnet", "Shop.dll"]

@@ -3,9 +3,9 @@ namespace Containers;
 /// <summary>The three shops of <c>deploy/compose</c> behind their balancer.</summary>
 internal sealed class ComposePlay(string root, CancellationToken cancellationToken)
 {
-    private const string Service = "shop";
-    private const int Count = 3;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private const string Alias = "shop";
+    private const string Fourth = "shop-4";
+    private static readonly string[] Services = ["shop-1", "shop-2", "shop-3"];
     private readonly string _file = Path.Combine(root, "deploy", "compose", "compose.yaml");
 
     public async Task<bool> RunAsync()
@@ -22,7 +22,7 @@ internal sealed class ComposePlay(string root, CancellationToken cancellationTok
         }
         finally
         {
-            await Docker.ComposeAsync(_file, "down", "-v", "-t", "1");
+            await Docker.ComposeAsync(_file, "--profile", "more", "down", "-v", "-t", "1");
         }
     }
 
@@ -55,34 +55,28 @@ internal sealed class ComposePlay(string root, CancellationToken cancellationTok
             var network = await InspectAsync(container, "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}}{{end}}");
             await Docker.RunAsync("network", "disconnect", network, container);
             await PassAsync(30);
-            await Docker.RunAsync("network", "connect", "--alias", Service, network, container);
+            await Docker.RunAsync("network", "connect", "--alias", Alias, network, container);
             await GatherAsync();
         }, MayFail: true),
         new("New containers replace them one after another", async () =>
         {
-            foreach (var old in await FindAsync())
+            foreach (var service in Services)
             {
-                var before = await FindAsync();
-                await Docker.ComposeAsync(_file, "up", "-d", "--no-deps", "--no-recreate", "--scale", $"{Service}={Count + 1}", Service);
-                while (await InspectAsync((await FindAsync()).Except(before, StringComparer.Ordinal).Single(), "{{.State.Health.Status}}") != "healthy")
-                    await Task.Delay(Pause, cancellationToken);
-                await Docker.RunAsync("stop", "-t", "45", old);
-                await Docker.RunAsync("rm", old);
+                await Docker.ComposeAsync(_file, "up", "-d", "--no-deps", "--force-recreate", service);
+                await GatherAsync();
             }
-
-            await GatherAsync();
         }),
         new("A fourth joins, and leaves", async () =>
         {
-            await Docker.ComposeAsync(_file, "up", "-d", "--no-deps", "--no-recreate", "--scale", $"{Service}={Count + 1}", Service);
+            await Docker.ComposeAsync(_file, "up", "-d", "--no-deps", Fourth);
             await GatherAsync();
-            await Docker.ComposeAsync(_file, "up", "-d", "--no-deps", "--no-recreate", "--scale", $"{Service}={Count}", Service);
+            await Docker.ComposeAsync(_file, "rm", "--stop", "--force", Fourth);
             await GatherAsync();
         }),
-        new("All stop, and start again", async () =>
+        new("All stop, and new containers start with their volumes", async () =>
         {
-            await Docker.ComposeAsync(_file, "stop", Service);
-            await Docker.ComposeAsync(_file, "start", Service);
+            await Docker.ComposeAsync(_file, ["rm", "--stop", "--force", .. Services]);
+            await Docker.ComposeAsync(_file, ["up", "-d", .. Services]);
             await GatherAsync();
         }, MayFail: true),
     ];
@@ -98,7 +92,12 @@ internal sealed class ComposePlay(string root, CancellationToken cancellationTok
     private static async Task<string[]> FindAsync()
     {
         var containers = await Docker.RunAsync(
-            "ps", "-aq", "--filter", $"label=com.docker.compose.project={Docker.Project}", "--filter", $"label=com.docker.compose.service={Service}");
-        return containers.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+            "ps", "-a", "--filter", $"label=com.docker.compose.project={Docker.Project}",
+            "--format", """{{.Label "com.docker.compose.service"}} {{.ID}}""");
+        return
+        [
+            .. containers.Split('\n').Where(line => line.StartsWith(Alias, StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal).Select(line => line.Split(' ')[1]),
+        ];
     }
 }

@@ -30,12 +30,6 @@ internal sealed class NodeOptions
     /// <summary>The shop's other front doors, <c>name=url</c> with commas between: links for a person who wants to change nodes.</summary>
     public string? Doors { get; init; }
 
-    /// <summary>
-    /// A folder that all nodes share. The sessions and the keys are kept there too, and outlive the nodes; without one they live as long as the
-    /// last node does.
-    /// </summary>
-    public string? Keep { get; init; }
-
     /// <summary>Stop when standard input ends: a node that another program started goes down with it, however that program ends.</summary>
     public bool StopWithInput { get; init; }
 

@@ -25,9 +25,8 @@ try
         sessions.OnMissedCommit = MissedCommitPolicy.ServiceUnavailable;
     });
     // Who signed in at one node is signed in at all: the browser carries a key that all can read, and the sessions hold the ticket.
-    var keys = builder.Services.AddDataProtection().SetApplicationName("shop");
-    if (node.Keep is { } folder) builder.Services.KeepIn(folder, keys);
-    else keys.PersistKeysToAkkaSessions();
+    // With AkkaSessions:Folder, the keys and the sessions outlive all nodes.
+    builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToAkkaSessions();
 
     builder.Services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme)
         .AddCookie(cookie => cookie.LoginPath = AccountRoutes.Path);
@@ -36,7 +35,6 @@ try
     builder.Services.AddRateLimiter(limits => limits.AddConcurrencyLimiter(PageRoutes.OpenCarts, carts => carts.PermitLimit = 1000));
 
     var app = builder.Build();
-    if (node.Keep is { } kept) await KeptCarts.OpenAsync(app.Services, kept);
     if (node.StopWithInput) StopWithInput.Register(app.Lifetime);
     app.UseRateLimiter();
     app.UseAkkaSessions();

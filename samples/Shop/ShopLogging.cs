@@ -23,7 +23,7 @@ internal static class ShopLogging
         logging.AddFilter("Akka.Remote", LogLevel.Error);
         logging.AddFilter("Akka.Sessions", LogLevel.Information);
 
-        // It warns that keys are stored unencrypted; here they are in memory alone.
+        // It warns that keys are stored unencrypted; here they are in memory, and encrypted in the folder.
         logging.AddFilter("Microsoft.AspNetCore.DataProtection", LogLevel.Error);
 
         // A balancer asks several times a second; the sessions log when the answer changes.

@@ -7,9 +7,6 @@ namespace Akka.Sessions.Scenario;
 /// </summary>
 internal static class LongTimeouts
 {
-    /// <summary>So long after its answer a change is in the cache beside the nodes.</summary>
-    public static readonly TimeSpan CacheInterval = TimeSpan.FromSeconds(2);
-
     public const string Hocon = """
         akka.logger-startup-timeout = 2m
         akka.cluster {
@@ -23,7 +20,6 @@ internal static class LongTimeouts
           exclusive.timeout = 1m
           drain-delay = 5s
           drain-timeout = 30s
-          cache-interval = 2s
         }
         """;
 }

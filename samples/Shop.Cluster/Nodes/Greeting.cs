@@ -12,6 +12,9 @@ internal static class Greeting
 
     private const byte PortTag = 3 << 3;
 
+    /// <summary>TLS would hide who calls, and a split depends on that. If a gateway hangs up, the node calls again without TLS.</summary>
+    public static bool IsTls(ReadOnlySpan<byte> greeting) => greeting is [22, 3, >= 1 and <= 4, ..];
+
     public static bool Names(ReadOnlySpan<byte> greeting, ShopNode node)
     {
         var bytes = Encoding.ASCII.GetBytes(ShopNode.Host).Append(PortTag).ToList();

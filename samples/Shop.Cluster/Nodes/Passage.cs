@@ -19,6 +19,7 @@ internal sealed class Passage(Socket caller, ShopNode to, IReadOnlyList<ShopNode
             caller.NoDelay = _called.NoDelay = true;
             var greeting = new byte[Greeting.Length];
             var length = await caller.ReceiveAsync(greeting);
+            if (Greeting.IsTls(greeting.AsSpan(0, length))) return;
             _from = others.FirstOrDefault(node => Greeting.Names(greeting.AsSpan(0, length), node));
             if (!IsAllowed) return;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 
 namespace Shop.Cluster.Nodes;
 
@@ -11,14 +12,17 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     private readonly string _first;
     private readonly string _others;
-    private readonly string? _kept;
+    private readonly bool _hasFolders;
 
-    private ShopCluster(IReadOnlyList<ShopNode> nodes, string logs, string hocon, bool keeps)
+    // The folders are encrypted with it. "none" allows the plain connections that a gateway needs; see Greeting.
+    private readonly string _secret = $"{RandomNumberGenerator.GetHexString(32)}, none";
+
+    private ShopCluster(IReadOnlyList<ShopNode> nodes, string logs, string hocon, bool hasFolders)
     {
         var common = File.ReadAllText(Path.Combine(ShopProcess.HoconFolder, "shop-cluster.conf")) + hocon;
         File.WriteAllText(_first = Path.Combine(logs, "first-node.conf"), common);
         File.WriteAllText(_others = Path.Combine(logs, "other-nodes.conf"), common + ShortSeedTimeout);
-        if (keeps) _kept = Directory.CreateDirectory(Path.Combine(logs, "kept")).FullName;
+        _hasFolders = hasFolders;
         Nodes = nodes;
         Network = new(nodes);
         LogFolder = logs;
@@ -36,9 +40,9 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// <param name="ports">One set for each.</param>
     /// <param name="onLine">Gets every line that a node prints.</param>
     /// <param name="hocon">What their configuration has beside shop-cluster.conf.</param>
-    /// <param name="keeps">Whether the carts outlive all nodes, in a folder.</param>
+    /// <param name="hasFolders">Whether each node keeps the carts in a folder, so that they outlive all nodes.</param>
     public static ShopCluster Create(
-        IReadOnlyList<NodePorts> ports, Action<int, string>? onLine = null, string hocon = "", bool keeps = true)
+        IReadOnlyList<NodePorts> ports, Action<int, string>? onLine = null, string hocon = "", bool hasFolders = true)
     {
         var logs = Directory.CreateTempSubdirectory("shop-cluster-").FullName;
         var nodes = ports.Select((port, index) =>
@@ -47,7 +51,7 @@ internal sealed class ShopCluster : IAsyncDisposable
             var log = new NodeLog(Path.Combine(logs, $"node-{number}.log"), onLine is null ? null : line => onLine(number, line));
             return new ShopNode(number, port, log);
         });
-        return new([.. nodes], logs, hocon, keeps);
+        return new([.. nodes], logs, hocon, hasFolders);
     }
 
     public void StartAll()
@@ -66,7 +70,7 @@ internal sealed class ShopCluster : IAsyncDisposable
         $"--Node:Seeds={string.Join(',', Nodes.Select(other => other.AkkaAddress))}",
         $"--Node:Doors={string.Join(',', Nodes.Select(other => $"{other.Name}={other.Url.GetLeftPart(UriPartial.Authority)}"))}",
         "--Node:StopWithInput=true",
-        .. _kept is null ? [] : new[] { $"--Node:Keep={_kept}" },
+        .. _hasFolders ? new[] { $"--AkkaSessions:Folder={Path.Combine(LogFolder, node.Name)}", $"--AkkaSessions:Secret={_secret}" } : [],
     ]);
 
     /// <summary>Asks every node to stop, and ends those that have not after <paramref name="timeout"/>.</summary>

@@ -66,6 +66,8 @@ internal sealed class LiveShop(int nodes, int port)
         foreach (var node in cluster.Nodes)
             Screen.Say($"  [{Colours[node.Number - 1]}]{node.Name}[/]  {node.Url}");
         Screen.Say($"Fill the cart at one door, then end that node and go on at another.");
+        var all = string.Join(' ', cluster.Nodes.Select(node => node.Number));
+        Screen.Say($"Each node keeps the carts in a folder, so they also outlive 'kill {all}' and 'start {all}'.");
         Screen.Say($"What the nodes know of their sessions, live: {cluster.Nodes[0].Url}sessions");
         Screen.Say($"Type one of: {Commands.Summary}.");
     }

@@ -22,7 +22,7 @@ internal sealed class KillOneAfterAnother : IStep
 
     public async Task<string> PlayAsync(Stage stage)
     {
-        await using var cluster = ShopCluster.Create(NodePorts.Find(Nodes), hocon: "\nakka.sessions.copies = 2\n", keeps: false);
+        await using var cluster = ShopCluster.Create(NodePorts.Find(Nodes), hocon: "\nakka.sessions.copies = 2\n", hasFolders: false);
         try
         {
             var seen = await PlayAsync(cluster);

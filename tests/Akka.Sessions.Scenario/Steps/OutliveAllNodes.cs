@@ -6,7 +6,10 @@ internal sealed class OutliveAllNodes : IStep
 {
     private const int Clients = 60;
 
-    public string Promise => "all nodes are killed at once and started again: every cart is there, and no ordered one";
+    // The manual promises that a kill loses no older change.
+    private static readonly TimeSpan UntilInFolder = TimeSpan.FromSeconds(2);
+
+    public string Promise => "all nodes are killed at once and started again: every cart comes from their folders, and no ordered one";
 
     public async Task<string> PlayAsync(Stage stage)
     {
@@ -19,7 +22,7 @@ internal sealed class OutliveAllNodes : IStep
         var ordered = await ordering.PostAsync(stage.Nodes[0], "/api/checkout");
         Stage.Require(ordered.IsOk, $"{stage.Nodes[0].Name} answered {ordered} to the order");
 
-        await Task.Delay(LongTimeouts.CacheInterval);
+        await Task.Delay(UntilInFolder);
         foreach (var node in stage.Nodes) node.Kill();
         foreach (var node in stage.Nodes) await node.ExitAsync(CancellationToken.None);
         var since = Stopwatch.StartNew();

@@ -8,30 +8,39 @@ namespace Akka.Sessions.Web.Tests.Deploy;
 /// <summary>What can be said of <c>deploy/compose</c> without Docker.</summary>
 public sealed class ComposeTests
 {
-    private static readonly Dictionary<string, Service> Services = Read();
+    private static readonly Service[] Shops = [.. Read().Values.Where(service => service.Image == "shop")];
 
     [Fact]
-    public void The_shops_find_each_other_by_the_name_of_their_service_and_keep_their_carts_together()
+    public void The_shops_find_each_other_by_a_name_that_all_of_them_have()
     {
-        var shop = Services["shop"];
+        Assert.Equal(3, Shops.Count(shop => shop.Profiles.Count == 0));
+        Assert.All(Shops, shop => Assert.Equal([shop.Environment["AkkaSessions__Nodes"]], shop.Networks["default"]["aliases"]));
+        // A container that had this name as its own would find only itself.
+        Assert.All(Shops, shop => Assert.Null(shop.Hostname));
+    }
 
-        Assert.Equal("shop", shop.Environment["AkkaSessions__Nodes"]);
-        Assert.Equal("3", shop.Deploy["replicas"]);
-        Assert.Equal($"kept:{shop.Environment["Node__Keep"]}", Assert.Single(shop.Volumes));
-        // A container that is called like the service would find only itself.
-        Assert.Null(shop.Hostname);
+    [Fact]
+    public void Each_shop_has_its_folder_in_a_volume_of_its_own_that_its_user_may_write()
+    {
+        Assert.Distinct(Shops.Select(shop => shop.Volumes.Single().Split(':')[0]));
+        foreach (var shop in Shops)
+        {
+            var mounted = shop.Volumes.Single().Split(':')[1];
+            Assert.StartsWith($"{mounted}/", shop.Environment["AkkaSessions__Folder"], StringComparison.Ordinal);
+            Assert.Contains($"chown $APP_UID {mounted}\n", Pages.Read("deploy", "compose", "Dockerfile"), StringComparison.Ordinal);
+        }
     }
 
     [Fact]
     public void The_shops_do_not_start_without_a_secret_from_the_environment() =>
-        Assert.StartsWith("${SHOP_SECRET:?", Services["shop"].Environment["AkkaSessions__Secret"], StringComparison.Ordinal);
+        Assert.All(Shops, shop => Assert.StartsWith("${SHOP_SECRET:?", shop.Environment["AkkaSessions__Secret"], StringComparison.Ordinal));
 
     // Nobody else has it, so a registry that is asked for it finds nothing.
     [Fact]
     public void The_image_is_built_here()
     {
-        Assert.NotNull(Services["shop"].Build);
-        Assert.Equal("never", Services["shop"].PullPolicy);
+        Assert.Single(Shops, shop => shop.Build is not null);
+        Assert.All(Shops, shop => Assert.Equal("never", shop.PullPolicy));
     }
 
     [Fact]
@@ -62,7 +71,7 @@ public sealed class ComposeTests
         await haproxy.WaitForExitAsync();
 
         Assert.True(haproxy.ExitCode == 0, errors);
-        Assert.Contains($" {Assert.Single(Services["balancer"].DependsOn)}:8080\n", File.ReadAllText(file), StringComparison.Ordinal);
+        Assert.Contains($" {Shops[0].Environment["AkkaSessions__Nodes"]}:8080\n", File.ReadAllText(file), StringComparison.Ordinal);
     }
 
     /// <summary>The project and all that it refers to, from the root of the repository.</summary>
@@ -94,8 +103,11 @@ public sealed class ComposeTests
         [YamlMember(Alias = "build")]
         public Dictionary<string, string>? Build { get; init; }
 
-        [YamlMember(Alias = "deploy")]
-        public Dictionary<string, string> Deploy { get; init; } = [];
+        [YamlMember(Alias = "image")]
+        public string? Image { get; init; }
+
+        [YamlMember(Alias = "networks")]
+        public Dictionary<string, Dictionary<string, List<string>>> Networks { get; init; } = [];
 
         [YamlMember(Alias = "pull_policy")]
         public string? PullPolicy { get; init; }
@@ -109,7 +121,7 @@ public sealed class ComposeTests
         [YamlMember(Alias = "volumes")]
         public List<string> Volumes { get; init; } = [];
 
-        [YamlMember(Alias = "depends_on")]
-        public List<string> DependsOn { get; init; } = [];
+        [YamlMember(Alias = "profiles")]
+        public List<string> Profiles { get; init; } = [];
     }
 }

@@ -13,9 +13,11 @@ public sealed class KubernetesTests
 {
     private static readonly List<object> All = Read("shop.yaml");
     private static readonly List<object> Bootstrap = Read("bootstrap.yaml");
+    private static readonly V1StatefulSetSpec Stateful = Assert.IsType<V1StatefulSet>(Assert.Single(Read("stateful.yaml"))).Spec;
 
     private static readonly V1PodSpec Pod = One<V1Deployment>().Spec.Template.Spec;
-    private static readonly V1PodSpec[] Pods = [Pod, Assert.Single(Bootstrap.OfType<V1Deployment>()).Spec.Template.Spec];
+    private static readonly V1PodSpec[] Deployed = [Pod, Assert.Single(Bootstrap.OfType<V1Deployment>()).Spec.Template.Spec];
+    private static readonly V1PodSpec[] Pods = [.. Deployed, Stateful.Template.Spec];
 
     [Fact]
     public void The_pods_find_each_other_by_the_name_of_a_service_that_leads_to_all_of_them()
@@ -45,6 +47,30 @@ public sealed class KubernetesTests
         Assert.Contains($"port = {management.ContainerPort}\n", hocon, StringComparison.Ordinal);
         Assert.Contains("port-name = \"management\"", hocon, StringComparison.Ordinal);
         Assert.Contains($"service-name = \"{set.Spec.Template.Metadata.Labels["app"]}\"", hocon, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Pods_with_folders_start_together_and_find_each_other_before_they_are_ready()
+    {
+        var service = All.OfType<V1Service>().Single(service => service.Metadata.Name == Stateful.ServiceName);
+        var nodes = Stateful.Template.Spec.Containers[0].Env.Single(variable => variable.Name == "AkkaSessions__Nodes");
+
+        Assert.Equal("Parallel", Stateful.PodManagementPolicy);
+        Assert.Equal(service.Metadata.Name, nodes.Value);
+        Assert.Equal(Stateful.Template.Metadata.Labels, service.Spec.Selector);
+        Assert.True(service.Spec.PublishNotReadyAddresses);
+    }
+
+    [Fact]
+    public void Each_pod_has_its_folder_in_a_volume_of_its_own_that_its_user_may_write()
+    {
+        var pod = Stateful.Template.Spec;
+        var mount = Assert.Single(pod.Containers[0].VolumeMounts);
+        var folder = pod.Containers[0].Env.Single(variable => variable.Name == "AkkaSessions__Folder");
+
+        Assert.Equal(Assert.Single(Stateful.VolumeClaimTemplates).Metadata.Name, mount.Name);
+        Assert.StartsWith($"{mount.MountPath}/", folder.Value, StringComparison.Ordinal);
+        Assert.NotNull(pod.SecurityContext.FsGroup);
     }
 
     [Fact]
@@ -78,8 +104,10 @@ public sealed class KubernetesTests
             var spread = Assert.Single(pod.TopologySpreadConstraints ?? [], rule => rule.TopologyKey == "kubernetes.io/hostname");
             Assert.Equal((1, "DoNotSchedule", "Honor"), (spread.MaxSkew, spread.WhenUnsatisfiable, spread.NodeTaintsPolicy));
             Assert.Equal(One<V1Deployment>().Spec.Template.Metadata.Labels, spread.LabelSelector.MatchLabels);
-            Assert.Equal(["pod-template-hash"], spread.MatchLabelKeys);
         }
+
+        // Only a Deployment starts new pods beside the old ones.
+        Assert.All(Deployed, pod => Assert.Equal(["pod-template-hash"], pod.TopologySpreadConstraints[0].MatchLabelKeys));
     }
 
     [Fact]
