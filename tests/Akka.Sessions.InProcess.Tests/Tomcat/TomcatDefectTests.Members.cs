@@ -66,11 +66,11 @@ public sealed partial class TomcatDefectTests
         var given = Flatten(Read(Given)).ToDictionary();
         var unchanged = Flatten(Read("")).Where(setting => Equals(given[setting.Key], setting.Value)).Select(setting => setting.Key);
 
-        // The host says what the application and its route are called, and whether it has the cluster of another one. The rest are bounds that
-        // nobody has to set, so there is no key for them.
+        // The host says what the application and its route are called, whether it has the cluster of another one, and how long a move
+        // needs ends. The rest are bounds that nobody has to set, so there is no key for them.
         Assert.Equal(
             [
-                "Application", "UsesFormerSystemName", "Route",
+                "Application", "UsesFormerSystemName", "Route", "LeastEndRetention",
                 "Lookup.Limits.Waiters", "Lookup.Limits.Remembered", "Lookup.Limits.RememberedFor",
                 "Exclusive.Resend", "Exclusive.OwnerCheckInterval", "Exclusive.Page",
             ],
