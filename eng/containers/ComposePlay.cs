@@ -28,6 +28,13 @@ internal sealed class ComposePlay(string root, CancellationToken cancellationTok
 
     private IEnumerable<Step> Steps() =>
     [
+        // Before the fourth node has joined, because for minutes after it has left, the other nodes would wait for its folder.
+        new("All stop, and new containers start with their volumes", async () =>
+        {
+            await Docker.ComposeAsync(_file, ["rm", "--stop", "--force", .. Services]);
+            await Docker.ComposeAsync(_file, ["up", "-d", .. Services]);
+            await GatherAsync();
+        }, MayFail: true),
         new("One is killed, and started again after 10 s", async () =>
         {
             var container = (await FindAsync())[1];
@@ -73,12 +80,6 @@ internal sealed class ComposePlay(string root, CancellationToken cancellationTok
             await Docker.ComposeAsync(_file, "rm", "--stop", "--force", Fourth);
             await GatherAsync();
         }),
-        new("All stop, and new containers start with their volumes", async () =>
-        {
-            await Docker.ComposeAsync(_file, ["rm", "--stop", "--force", .. Services]);
-            await Docker.ComposeAsync(_file, ["up", "-d", .. Services]);
-            await GatherAsync();
-        }, MayFail: true),
     ];
 
     private Task PassAsync(int seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), cancellationToken);
