@@ -7,6 +7,9 @@ namespace Akka.Sessions.Model;
 /// </summary>
 internal readonly struct AttributeCell : IEquatable<AttributeCell>
 {
+    /// <summary>The bytes that a cell has beside its value.</summary>
+    public const int HeaderBytes = ValueAt;
+
     // CELL := time:u64 writer:i32 removed:u8 value*
     private const int WriterAt = sizeof(ulong);
     private const int RemovedAt = WriterAt + sizeof(int);
@@ -33,12 +36,17 @@ internal readonly struct AttributeCell : IEquatable<AttributeCell>
 
     public int Length => Bytes.Length - ValueAt;
 
-    public static AttributeCell Written(ReadOnlySpan<byte> value, Stamp stamp)
+    public static AttributeCell Written(ReadOnlySpan<byte> value, Stamp stamp) =>
+        WrittenInto(new byte[ValueAt + value.Length], value, stamp);
+
+    /// <summary>Returns a cell at the beginning of a buffer. It is valid only while the buffer is not used again.</summary>
+    public static AttributeCell WrittenInto(Memory<byte> buffer, ReadOnlySpan<byte> value, Stamp stamp)
     {
-        var bytes = new byte[ValueAt + value.Length];
+        var bytes = buffer.Span;
         WriteStamp(bytes, stamp);
-        value.CopyTo(bytes.AsSpan(ValueAt));
-        return new(bytes);
+        bytes[RemovedAt] = 0;
+        value.CopyTo(bytes[ValueAt..]);
+        return new(buffer[..(ValueAt + value.Length)]);
     }
 
     public static AttributeCell Removed(Stamp stamp)
@@ -68,9 +76,9 @@ internal readonly struct AttributeCell : IEquatable<AttributeCell>
     /// <summary>Without the value, since attribute values are private.</summary>
     public override string ToString() => IsRemoved ? $"removed {Stamp}" : $"{Length} bytes {Stamp}";
 
-    private static void WriteStamp(byte[] bytes, Stamp stamp)
+    private static void WriteStamp(Span<byte> bytes, Stamp stamp)
     {
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, stamp.Time);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(WriterAt), stamp.Writer);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[WriterAt..], stamp.Writer);
     }
 }

@@ -33,6 +33,10 @@ internal readonly struct AttributeCells
         return new(together.AsMemory(start, end - start));
     }
 
+    /// <summary>Whether both have the same cell at that place. A cell that both share is not read.</summary>
+    public bool IsSameAt(int at, AttributeCells other, int count) =>
+        (_cells is byte[][] own && other._cells is byte[][] others && own[at] == others[at]) || At(at, count).Equals(other.At(at, count));
+
     /// <summary>Returns the same cells with one replaced.</summary>
     public AttributeCells With(int at, AttributeCell cell, int count)
     {

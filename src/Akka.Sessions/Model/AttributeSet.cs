@@ -71,29 +71,33 @@ internal sealed class AttributeSet : IEquatable<AttributeSet>
     public static AttributeSet Of(IReadOnlyDictionary<string, byte[]?> changes, Stamp stamp)
     {
         if (changes.Count == 0) return Empty;
-        var cells = new (string, AttributeCell)[changes.Count];
-        var at = 0;
+        var (names, cells, at) = (new string[changes.Count], new AttributeCell[changes.Count], 0);
         foreach (var (name, value) in changes)
-            cells[at++] = (name, value is null ? AttributeCell.Removed(stamp) : AttributeCell.Written(value, stamp));
-        return OfUnsorted(cells);
+            (names[at], cells[at++]) = (name, value is null ? AttributeCell.Removed(stamp) : AttributeCell.Written(value, stamp));
+        return Of(names, cells);
     }
 
     /// <summary>Creates a set from cells in any order. Of two with the same name, the later write stays.</summary>
-    public static AttributeSet Of(IEnumerable<(string Name, AttributeCell Cell)> cells) => OfUnsorted([.. cells]);
-
-    private static AttributeSet OfUnsorted((string Name, AttributeCell Cell)[] sorted)
+    public static AttributeSet Of(IEnumerable<(string Name, AttributeCell Cell)> cells)
     {
-        if (sorted.Length == 0) return Empty;
-        if (sorted.Length > 1) sorted.AsSpan().Sort(static (a, b) => string.CompareOrdinal(a.Name, b.Name));
-        var (names, merged, count) = (new string[sorted.Length], new AttributeCell[sorted.Length], 0);
-        foreach (var (name, cell) in sorted)
+        (string Name, AttributeCell Cell)[] all = [.. cells];
+        return Of(Array.ConvertAll(all, static each => each.Name), Array.ConvertAll(all, static each => each.Cell));
+    }
+
+    /// <summary>The same for two lists, which are changed. A cell is copied unless it fills its array.</summary>
+    public static AttributeSet Of(Span<string> names, Span<AttributeCell> cells)
+    {
+        if (names.IsEmpty) return Empty;
+        if (!IsSorted(names)) names.Sort(cells, StringComparer.Ordinal);
+        var count = 1;
+        for (var at = 1; at < names.Length; at++)
         {
-            if (count > 0 && string.Equals(names[count - 1], name, StringComparison.Ordinal))
-                merged[count - 1] = AttributeCell.Merge(merged[count - 1], cell);
-            else (names[count], merged[count++]) = (name, cell);
+            if (string.Equals(names[count - 1], names[at], StringComparison.Ordinal))
+                cells[count - 1] = AttributeCell.Merge(cells[count - 1], cells[at]);
+            else if (count++ < at) (names[count - 1], cells[count - 1]) = (names[at], cells[at]);
         }
 
-        return new(SharedNames.Of(count == names.Length ? names : names[..count]), merged.AsSpan(0, count));
+        return new(SharedNames.Of(names[..count]), cells[..count]);
     }
 
     /// <summary>
@@ -124,10 +128,28 @@ internal sealed class AttributeSet : IEquatable<AttributeSet>
         .Where(i => CellAt(i).Stamp.CompareTo(former.StampOf(_names[i])) > 0)
         .Select(i => (_names[i], CellAt(i))));
 
+    /// <summary>
+    /// Returns the attributes that turn <paramref name="former"/> into this set when they are merged into it. Returns null if the names
+    /// differ, or if a merge can't do that.
+    /// </summary>
+    public AttributeSet? ChangesSince(AttributeSet former)
+    {
+        if (!ReferenceEquals(_names, former._names) && !_names.AsSpan().SequenceEqual(former._names)) return null;
+        List<(string, AttributeCell)> changed = [];
+        for (var at = 0; at < Count; at++)
+        {
+            if (_cells.IsSameAt(at, former._cells, Count)) continue;
+            if (CellAt(at).Stamp.CompareTo(former.CellAt(at).Stamp) <= 0) return null;
+            changed.Add((_names[at], CellAt(at)));
+        }
+
+        return Of(changed);
+    }
+
     public AttributeSet ForgetRemoved(Stamp upTo)
     {
         var kept = Enumerable.Range(0, Count).Where(i => !CellAt(i).IsRemoved || CellAt(i).Stamp.CompareTo(upTo) > 0).ToArray();
-        return kept.Length == Count ? this : new(SharedNames.Of([.. kept.Select(NameAt)]), kept.Select(CellAt).ToArray());
+        return kept.Length == Count ? this : new(SharedNames.Of(kept.Select(NameAt).ToArray()), kept.Select(CellAt).ToArray());
     }
 
     public bool Equals(AttributeSet? other)
@@ -142,6 +164,13 @@ internal sealed class AttributeSet : IEquatable<AttributeSet>
     public override bool Equals(object? obj) => Equals(obj as AttributeSet);
 
     public override int GetHashCode() => HashCode.Combine(Count, HighestStamp);
+
+    private static bool IsSorted(ReadOnlySpan<string> names)
+    {
+        var at = 1;
+        while (at < names.Length && string.CompareOrdinal(names[at - 1], names[at]) <= 0) at++;
+        return at == names.Length;
+    }
 
     private int IndexOf(string name) => Array.BinarySearch(_names, name, StringComparer.Ordinal);
 
@@ -185,7 +214,7 @@ internal sealed class AttributeSet : IEquatable<AttributeSet>
             cells.Add(order < 0 ? a.CellAt(i++) : order > 0 ? b.CellAt(j++) : AttributeCell.Merge(a.CellAt(i++), b.CellAt(j++)));
         }
 
-        return new(SharedNames.Of([.. names]), CollectionsMarshal.AsSpan(cells));
+        return new(SharedNames.Of(CollectionsMarshal.AsSpan(names)), CollectionsMarshal.AsSpan(cells));
     }
 }
 
@@ -199,37 +228,4 @@ internal readonly record struct AttributeSums(int Count, int Bytes, ulong Digest
     public AttributeSums Without(string name, AttributeCell cell) => cell.IsRemoved
         ? this
         : new(Count - 1, Bytes - name.Length - cell.Length, unchecked(Digest - StableHash.Of(name).Then(cell.Stamp)));
-}
-
-/// <summary>
-/// Saves memory. The sessions of one application have the same attribute names, but each piece from the wire brings them as new strings.
-/// Where it can, this returns the same strings and the same sorted lists of them. It has a fixed number of places, in which a new entry
-/// replaces an old one. Any thread may use it.
-/// </summary>
-internal static class SharedNames
-{
-    private static readonly string?[] Names = new string?[1024];
-    private static readonly string[]?[] Lists = new string[]?[1024];
-
-    /// <summary>Returns a list equal to <paramref name="names"/>. Nobody may change that from now on.</summary>
-    public static string[] Of(string[] names)
-    {
-        var hash = default(HashCode);
-        foreach (var name in names) hash.Add(name, StringComparer.Ordinal);
-        ref var place = ref Lists[(uint)hash.ToHashCode() % (uint)Lists.Length];
-        var known = Volatile.Read(ref place);
-        if (known is not null && known.AsSpan().SequenceEqual(names)) return known;
-        for (var i = 0; i < names.Length; i++) names[i] = Of(names[i]);
-        Volatile.Write(ref place, names);
-        return names;
-    }
-
-    private static string Of(string name)
-    {
-        ref var place = ref Names[(uint)string.GetHashCode(name, StringComparison.Ordinal) % (uint)Names.Length];
-        var known = Volatile.Read(ref place);
-        if (string.Equals(known, name, StringComparison.Ordinal)) return known!;
-        Volatile.Write(ref place, name);
-        return name;
-    }
 }

@@ -109,7 +109,8 @@ internal sealed class SessionNode
             Awaited = listed is null ? null : "the node looks for its cluster",
             Former = restartState?.Lives ?? [], HasFolder = restartState is { HasFolder: true },
             MemberStateChanged = new TransferSpan(self).OnMemberState,
-            IsDrained = restartState is { IsDrained: true }, Sessions = { Room = { Heap = new ProcessHeap() } },
+            IsDrained = restartState is { IsDrained: true },
+            Sessions = new(capacity: restartState?.Lives.Sum(life => life.LiveCount) ?? 0) { Room = { Heap = new ProcessHeap() } },
             RunAside = static work => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false),
         };
         var seedNodes = string.Join(", ", listed ?? []);

@@ -4,10 +4,11 @@ using System.Diagnostics.CodeAnalysis;
 namespace Akka.Sessions.Sessions;
 
 /// <summary>The sessions of this node, live and ended. Any thread may read; only the manager adds and removes.</summary>
-internal sealed class SessionHandles
+/// <param name="capacity">How many sessions are about to come.</param>
+internal sealed class SessionHandles(int capacity = 0)
 {
     // By the value of the id, which alone tells one session from another.
-    private readonly ConcurrentDictionary<string, SessionHandle> _byId = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, SessionHandle> _byId = new(concurrencyLevel: -1, capacity, StringComparer.Ordinal);
     private readonly ConcurrentQueue<SessionHandle> _touched = new();
     private readonly int[] _liveIn = new int[Holders.Buckets.Count];
     private int _live;

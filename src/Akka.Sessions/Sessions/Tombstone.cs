@@ -31,6 +31,7 @@ internal static class TombstoneNotes
     private static Stamp HighestRemoval(AttributeSet attributes)
     {
         var highest = default(Stamp);
+        if (attributes.LiveCount == attributes.Count) return highest;
         for (var at = 0; at < attributes.Count; at++)
         {
             if (attributes.CellAt(at) is { IsRemoved: true } cell) highest = Stamp.Max(highest, cell.Stamp);

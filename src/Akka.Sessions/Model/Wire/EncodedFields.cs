@@ -1,23 +1,35 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 
 namespace Akka.Sessions.Wire;
 
-/// <summary>Goes through the fields of an encoded protobuf message, and decodes nothing of them.</summary>
+/// <summary>Goes through the fields of an encoded protobuf message, and allocates nothing.</summary>
 internal ref struct EncodedFields(ReadOnlySpan<byte> message)
 {
     private const int LongestVarint = 10;
 
     private ReadOnlySpan<byte> _left = message;
+    private ReadOnlySpan<byte> _content;
+    private ulong _value;
 
     public readonly bool IsAtEnd => _left.IsEmpty;
 
     public ulong Number { get; private set; }
 
     /// <summary>What a length precedes: a nested message, bytes, text. Empty for other fields.</summary>
-    public ReadOnlySpan<byte> Content { get; private set; }
+    public readonly ReadOnlySpan<byte> Content => _content;
 
-    /// <summary>The field as it is in the message.</summary>
-    public ReadOnlySpan<byte> Whole { get; private set; }
+    /// <summary>The bits of a varint or of a fixed number. Zero for other fields.</summary>
+    public readonly ulong Value => _value;
+
+    /// <summary>The value of a <c>sint64</c>.</summary>
+    public readonly long SignedValue => (long)(_value >> 1) ^ -(long)(_value & 1);
+
+    /// <summary>Goes on to the next field. Returns false at the end of the message.</summary>
+    /// <param name="what">The message, for the exception.</param>
+    /// <exception cref="WireFormatException">The next field is broken.</exception>
+    public bool MoveNext(string what) => !IsAtEnd && (TryNext() ? true : throw Truncated(what));
 
     /// <summary>
     /// Goes on to the next field. Returns false if there is none, or if it does not end within the message. Groups are refused, since none of
@@ -25,48 +37,60 @@ internal ref struct EncodedFields(ReadOnlySpan<byte> message)
     /// </summary>
     public bool TryNext()
     {
-        var from = _left;
-        Content = default;
+        _content = default;
+        _value = 0;
         if (!TryReadVarint(out var tag) || tag > uint.MaxValue) return false;
         Number = tag >> 3;
-        var fits = (WireFormat.WireType)(tag & 7) switch
+        return Number > 0 && (WireFormat.WireType)(tag & 7) switch
         {
-            WireFormat.WireType.Varint => TryReadVarint(out _),
-            WireFormat.WireType.Fixed64 => TryTake(sizeof(ulong), out _),
-            WireFormat.WireType.Fixed32 => TryTake(sizeof(uint), out _),
-            WireFormat.WireType.LengthDelimited => TryReadVarint(out var length) && TryTake(length, out var content) && Has(content),
+            WireFormat.WireType.Varint => TryReadVarint(out _value),
+            WireFormat.WireType.Fixed64 => BinaryPrimitives.TryReadUInt64LittleEndian(_left, out _value) && Skip(sizeof(ulong)),
+            WireFormat.WireType.Fixed32 => TryReadFixed32(),
+            WireFormat.WireType.LengthDelimited => TryReadContent(),
             _ => false,
         };
-        Whole = from[..^_left.Length];
-        return fits;
     }
 
-    private bool Has(ReadOnlySpan<byte> content)
-    {
-        Content = content;
-        return true;
-    }
+    private static WireFormatException Truncated(string what) => new($"Invalid {what}: truncated.");
 
+    // Most tags and lengths have one byte.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadVarint(out ulong value)
+    {
+        if (_left is not [< 0x80 and var only, ..]) return TryReadLongVarint(out value);
+        value = only;
+        return Skip(1);
+    }
+
+    private bool TryReadLongVarint(out ulong value)
     {
         value = 0;
         for (var at = 0; at < _left.Length && at < LongestVarint; at++)
         {
             value |= (ulong)(_left[at] & 0x7F) << (7 * at);
-            if (_left[at] >= 0x80) continue;
-            _left = _left[(at + 1)..];
-            return true;
+            if (_left[at] < 0x80) return Skip(at + 1);
         }
 
         return false;
     }
 
-    private bool TryTake(ulong length, out ReadOnlySpan<byte> taken)
+    private bool TryReadFixed32()
     {
-        taken = default;
-        if (length > (ulong)_left.Length) return false;
-        taken = _left[..(int)length];
-        _left = _left[(int)length..];
+        if (!BinaryPrimitives.TryReadUInt32LittleEndian(_left, out var bits)) return false;
+        _value = bits;
+        return Skip(sizeof(uint));
+    }
+
+    private bool TryReadContent()
+    {
+        if (!TryReadVarint(out var length) || length > (ulong)_left.Length) return false;
+        _content = _left[..(int)length];
+        return Skip((int)length);
+    }
+
+    private bool Skip(int bytes)
+    {
+        _left = _left[bytes..];
         return true;
     }
 }

@@ -37,25 +37,6 @@ internal static class PieceCodec
     /// them, so only those who want them notice a wrong value there.
     /// </param>
     /// <exception cref="WireFormatException">The bytes are not a payload, or exceed a limit. Nothing of them may be used.</exception>
-    public static IReadOnlyList<SessionPiece> Read(ReadOnlyMemory<byte> payload, int author, Func<SessionId, bool>? takes = null)
-    {
-        var wanted = takes is null ? payload.Span : WantedPieces.In(payload.Span, takes);
-        var pieces = Parsing.Read(Pieces.Parser, wanted, "session pieces");
-        var reader = new PieceReader(author);
-        var read = new List<SessionPiece>(pieces.Created.Count + pieces.Delta.Count + pieces.Ended.Count);
-        foreach (var created in pieces.Created) read.Add(reader.Read(created));
-        foreach (var delta in pieces.Delta) read.Add(reader.Read(delta));
-        foreach (var ended in pieces.Ended) read.Add(reader.Read(ended));
-        foreach (var accessed in pieces.Accessed)
-        {
-            WireLimits.Count(accessed.Accesses.Count, WireLimits.Accesses, "accesses in one list");
-            foreach (var access in accessed.Accesses)
-            {
-                var piece = PieceReader.Read(accessed.Base, access);
-                if (takes?.Invoke(piece.Id) is not false) read.Add(piece);
-            }
-        }
-
-        return read;
-    }
+    public static IReadOnlyList<SessionPiece> Read(ReadOnlyMemory<byte> payload, int author, Func<SessionId, bool>? takes = null) =>
+        new PieceReader(author, takes).Read(payload.Span);
 }

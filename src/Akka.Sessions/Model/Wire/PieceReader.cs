@@ -1,75 +1,102 @@
+using System.Text;
 using Akka.Sessions.Wire.Format;
 
 namespace Akka.Sessions.Wire;
 
 /// <summary>
-/// Converts received pieces to the model. If anything exceeds a limit, or no member can have written it, the payload is refused.
+/// Converts received pieces to the model. If anything exceeds a limit, or no member can have written it, the payload is refused. Deltas
+/// and attributes are read without the generated classes, because a starting node reads millions of them.
 /// </summary>
-internal readonly struct PieceReader(int author)
+/// <param name="author">The writer of stamps that name none.</param>
+/// <param name="takes">Whether a session is wanted; null if all are.</param>
+internal readonly struct PieceReader(int author, Func<SessionId, bool>? takes)
 {
-    public SessionPiece Read(SessionDelta delta) => Piece(delta, State(delta, null, null));
+    private readonly List<SessionPiece> _read = new(1);
 
-    public SessionPiece Read(SessionCreated created)
+    /// <summary>Returns created sessions first, then deltas, ends and accesses.</summary>
+    public IReadOnlyList<SessionPiece> Read(ReadOnlySpan<byte> payload)
     {
-        var delta = created.Delta ?? throw new WireFormatException("The created session has no delta.");
-        return Piece(delta, State(delta, Time(delta, created.Created), null));
+        for (var kind = Pieces.CreatedFieldNumber; kind <= Pieces.AccessedFieldNumber; kind++)
+        {
+            for (var fields = new EncodedFields(payload); fields.MoveNext("session pieces");)
+            {
+                if (fields.Number != (ulong)kind) continue;
+                if (kind is Pieces.DeltaFieldNumber) AddDelta(fields.Content, created: null, end: null);
+                else if (kind is Pieces.AccessedFieldNumber) AddAccesses(Parsing.Read(SessionsAccessed.Parser, fields.Content, "accesses"));
+                else AddSession(fields.Content, isEnded: kind is Pieces.EndedFieldNumber);
+            }
+        }
+
+        return _read;
     }
 
-    public SessionPiece Read(SessionEnded ended)
+    // A created session has the first two fields of an ended one.
+    private void AddSession(ReadOnlySpan<byte> session, bool isEnded)
     {
-        var delta = ended.Delta ?? throw new WireFormatException("The ended session has no id.");
-        WireLimits.Count(ended.Moves.Count, WireLimits.Moves, "moves of a session");
-        var end = SessionEnd.Of(ended.Moves.Select(Move), Verdict(ended.Verdict))
-            ?? throw new WireFormatException("The ended session has neither a move nor a verdict.");
-        return Piece(delta, State(delta, ended.HasCreated ? Time(delta, ended.Created) : null, end));
+        ReadOnlySpan<byte> delta = default;
+        long? created = isEnded ? null : 0;
+        List<SessionMove>? moves = null;
+        SessionVerdict? verdict = null;
+        for (var fields = new EncodedFields(session); fields.MoveNext("session");)
+        {
+            switch (fields.Number)
+            {
+                case SessionEnded.DeltaFieldNumber: delta = fields.Content; break;
+                case SessionEnded.CreatedFieldNumber: created = fields.SignedValue; break;
+                case SessionEnded.MovesFieldNumber:
+                    (moves ??= []).Add(Move(Parsing.Read(Format.Move.Parser, fields.Content, "move")));
+                    WireLimits.Count(moves.Count, WireLimits.Moves, "moves of a session");
+                    break;
+                case SessionEnded.VerdictFieldNumber:
+                    verdict = Verdict(Parsing.Read(Format.Verdict.Parser, fields.Content, "verdict"));
+                    break;
+            }
+        }
+
+        if (delta.IsEmpty) throw new WireFormatException(isEnded ? "The ended session has no id." : "The created session has no delta.");
+        var end = !isEnded ? null
+            : SessionEnd.Of(moves ?? [], verdict) ?? throw new WireFormatException("The ended session has neither a move nor a verdict.");
+        AddDelta(delta, created, end);
     }
 
-    public static SessionPiece Read(long baseMilliseconds, Access access)
+    private void AddDelta(ReadOnlySpan<byte> delta, long? created, SessionEnd? end)
     {
-        if (access.After < 0) throw new WireFormatException($"Invalid access: {access.After} ms after the earliest.");
-        return new(SessionIdFormat.Read(access.Id, access.IdText), SessionState.AccessedAt(Time(baseMilliseconds, access.After)));
+        var head = new DeltaHead(delta);
+        if (takes?.Invoke(head.Id) is false) return;
+        WireLimits.Count(head.Attributes, WireLimits.Attributes, "attributes of a session");
+        var highest = head.Time == 0 ? default : Stamp(head.Time, head.Writer ?? author);
+        var properties = SessionProperties.None;
+        using var attributes = new AttributeReader(head.Attributes, delta.Length, highest);
+        for (var fields = new EncodedFields(delta); fields.MoveNext("delta");)
+        {
+            if (fields.Number is SessionDelta.AttributesFieldNumber) attributes.Add(fields.Content);
+            else properties = PropertyFormat.Read(properties, fields, highest);
+        }
+
+        var state = SessionState.Of(attributes.ToSet(), Time(highest, created), Time(highest, head.Accessed), properties, end, highest);
+        _read.Add(new(head.Id, state) { IdleFor = Idle(head.IdleFor), IsLeased = head.IsLeased });
     }
 
-    private static SessionPiece Piece(SessionDelta delta, SessionState state) =>
-        new(Id(delta), state) { IdleFor = Idle(delta.IdleFor), IsLeased = delta.IsLeased };
+    private void AddAccesses(SessionsAccessed accessed)
+    {
+        WireLimits.Count(accessed.Accesses.Count, WireLimits.Accesses, "accesses in one list");
+        foreach (var access in accessed.Accesses)
+        {
+            if (access.After < 0) throw new WireFormatException($"Invalid access: {access.After} ms after the earliest.");
+            var (id, at) = (SessionIdFormat.Read(access.Id, access.IdText), Time(accessed.Base, access.After));
+            if (takes?.Invoke(id) is not false) _read.Add(new(id, SessionState.AccessedAt(at)));
+        }
+    }
 
     private static TimeSpan Idle(ulong milliseconds) => milliseconds <= SessionState.LongestTimeoutMilliseconds
         ? TimeSpan.FromMilliseconds(milliseconds)
         : throw new WireFormatException($"Invalid idle time: {milliseconds} ms; at most {SessionState.LongestTimeoutMilliseconds}.");
 
-    private static SessionId Id(SessionDelta delta) => SessionIdFormat.Read(delta.Id, delta.IdText, delta.Route);
-
-    private SessionState State(SessionDelta delta, DateTimeOffset? created, SessionEnd? end)
-    {
-        WireLimits.Count(delta.Attributes.Count, WireLimits.Attributes, "attributes of a session");
-        var highest = delta.Time == 0 ? default : Stamp(delta.Time, delta.HasWriter ? delta.Writer : author);
-        return SessionState.Of(
-            AttributeSet.Of(delta.Attributes.Select(a => Attribute(a, highest))),
-            created,
-            delta.HasAccessed ? Time(delta, delta.Accessed) : null,
-            PropertyFormat.Read(delta, highest),
-            end,
-            highest);
-    }
-
-    private static (string Name, AttributeCell Cell) Attribute(Format.Attribute attribute, Stamp highest)
-    {
-        if (attribute.Name.Length == 0) throw new WireFormatException("An attribute has no name.");
-        WireLimits.Text(attribute.Name, WireLimits.NameLength, "attribute name");
-        WireLimits.Count(attribute.Value.Length, WireLimits.ValueBytes, "bytes of an attribute");
-        var stamp = Earlier(highest, attribute.Before, attribute.HasWriter ? attribute.Writer : highest.Writer);
-        if (!attribute.Removed) return (attribute.Name, AttributeCell.Written(attribute.Value.Span, stamp));
-        return attribute.Value.IsEmpty
-            ? (attribute.Name, AttributeCell.Removed(stamp))
-            : throw new WireFormatException("A removed attribute has a value.");
-    }
-
     private SessionMove Move(Move move) =>
         new(SessionIdFormat.Read(move.Target, move.TargetText, move.Route), Stamp(move.Time, move.HasWriter ? move.Writer : author));
 
-    private SessionVerdict? Verdict(Verdict? verdict) => verdict is null
-        ? null
-        : new(verdict.Invalidated, Stamp(verdict.Time, verdict.HasWriter ? verdict.Writer : author));
+    private SessionVerdict Verdict(Verdict verdict) =>
+        new(verdict.Invalidated, Stamp(verdict.Time, verdict.HasWriter ? verdict.Writer : author));
 
     /// <summary>Reads a stamp that was written as a distance from the highest one of its piece.</summary>
     public static Stamp Earlier(Stamp highest, ulong before, int writer) => before < highest.Time
@@ -80,7 +107,7 @@ internal readonly struct PieceReader(int author)
         ? new(time, writer)
         : throw new WireFormatException($"Invalid stamp: {time}. It must be from 1 to {Model.Stamp.MaxTime}.");
 
-    private static DateTimeOffset Time(SessionDelta delta, long offset) => Time((long)(delta.Time >> 16), offset);
+    private static DateTimeOffset? Time(Stamp highest, long? offset) => offset is { } after ? Time(highest.Milliseconds, after) : null;
 
     private static DateTimeOffset Time(long milliseconds, long offset)
     {
@@ -89,5 +116,45 @@ internal readonly struct PieceReader(int author)
         if (milliseconds is < 0 or > max || offset is < -max or > max || milliseconds + offset is < 1 or > max)
             throw new WireFormatException($"Invalid time: {milliseconds} and {offset} ms since 1970. It must be from 1 to {max}.");
         return DateTimeOffset.FromUnixTimeMilliseconds(milliseconds + offset);
+    }
+
+    /// <summary>The fields of a delta that are needed before its attributes and properties can be read.</summary>
+    private readonly struct DeltaHead
+    {
+        public DeltaHead(ReadOnlySpan<byte> delta)
+        {
+            ReadOnlySpan<byte> id = default, text = default, route = default;
+            for (var fields = new EncodedFields(delta); fields.MoveNext("delta");)
+            {
+                switch (fields.Number)
+                {
+                    case SessionDelta.IdFieldNumber: id = fields.Content; break;
+                    case SessionDelta.IdTextFieldNumber: text = fields.Content; break;
+                    case SessionDelta.RouteFieldNumber: route = fields.Content; break;
+                    case SessionDelta.TimeFieldNumber: Time = fields.Value; break;
+                    case SessionDelta.WriterFieldNumber: Writer = (int)fields.Value; break;
+                    case SessionDelta.AttributesFieldNumber: Attributes++; break;
+                    case SessionDelta.AccessedFieldNumber: Accessed = fields.SignedValue; break;
+                    case SessionDelta.IdleForFieldNumber: IdleFor = fields.Value; break;
+                    case SessionDelta.IsLeasedFieldNumber: IsLeased = fields.Value != 0; break;
+                }
+            }
+
+            Id = SessionIdFormat.Read(id, Encoding.UTF8.GetString(text), Encoding.UTF8.GetString(route));
+        }
+
+        public SessionId Id { get; }
+
+        public ulong Time { get; }
+
+        public int? Writer { get; }
+
+        public int Attributes { get; }
+
+        public long? Accessed { get; }
+
+        public ulong IdleFor { get; }
+
+        public bool IsLeased { get; }
     }
 }

@@ -12,13 +12,14 @@ internal static class PropertyFormat
         if (properties.Principal is { } principal) delta.Principal = Principal(principal, highest);
     }
 
-    public static SessionProperties Read(SessionDelta delta, Stamp highest) =>
-        delta is { IdleTimeout: null, AbsoluteTimeout: null, Principal: null } ? SessionProperties.None : new()
-        {
-            IdleTimeout = Timeout(delta.IdleTimeout, highest),
-            AbsoluteTimeout = Timeout(delta.AbsoluteTimeout, highest),
-            Principal = Principal(delta.Principal, highest),
-        };
+    /// <summary>Adds a field of a delta to the properties that were read so far, if it is one of them.</summary>
+    public static SessionProperties Read(SessionProperties read, EncodedFields field, Stamp highest) => field.Number switch
+    {
+        SessionDelta.IdleTimeoutFieldNumber => read with { IdleTimeout = Timeout(field.Content, highest) },
+        SessionDelta.AbsoluteTimeoutFieldNumber => read with { AbsoluteTimeout = Timeout(field.Content, highest) },
+        SessionDelta.PrincipalFieldNumber => read with { Principal = Principal(field.Content, highest) },
+        _ => read,
+    };
 
     private static Format.Timeout Timeout(Register<TimeSpan> register, Stamp highest)
     {
@@ -37,18 +38,20 @@ internal static class PropertyFormat
         return principal;
     }
 
-    private static Register<TimeSpan>? Timeout(Format.Timeout? timeout, Stamp highest)
+    private static Register<TimeSpan> Timeout(ReadOnlySpan<byte> bytes, Stamp highest)
     {
-        if (timeout is null) return null;
+        var timeout = Parsing.Read(Format.Timeout.Parser, bytes, "timeout");
         if (timeout.Milliseconds is < -1 or > SessionState.LongestTimeoutMilliseconds)
             throw new WireFormatException($"Invalid timeout: {timeout.Milliseconds} ms; from -1 to {SessionState.LongestTimeoutMilliseconds}.");
         var stamp = PieceReader.Earlier(highest, timeout.Before, timeout.HasWriter ? timeout.Writer : highest.Writer);
         return new(TimeSpan.FromMilliseconds(timeout.Milliseconds), stamp);
     }
 
-    private static Register<string>? Principal(Principal? principal, Stamp highest) => principal is null
-        ? null
-        : new(
+    private static Register<string> Principal(ReadOnlySpan<byte> bytes, Stamp highest)
+    {
+        var principal = Parsing.Read(Format.Principal.Parser, bytes, "principal");
+        return new(
             WireLimits.Text(principal.Name, WireLimits.PrincipalLength, "principal name"),
             PieceReader.Earlier(highest, principal.Before, principal.HasWriter ? principal.Writer : highest.Writer));
+    }
 }

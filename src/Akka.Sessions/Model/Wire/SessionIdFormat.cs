@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Text;
-using System.Text;
 using Google.Protobuf;
 
 namespace Akka.Sessions.Wire;
@@ -23,19 +22,12 @@ internal static class SessionIdFormat
             : (ByteString.Empty, id.Value);
     }
 
-    public static SessionId Read(ByteString bytes, string text, string route = "")
+    public static SessionId Read(ByteString bytes, string text, string route = "") => Read(bytes.Span, text, route);
+
+    public static SessionId Read(ReadOnlySpan<byte> bytes, string text, string route)
     {
         if (bytes.Length > MaxBytes) throw new WireFormatException($"The session id has {bytes.Length} bytes; at most {MaxBytes}.");
-        return Read(bytes.IsEmpty ? text : Base64Url.EncodeToString(bytes.Span), route);
-    }
-
-    /// <summary>Reads an id as it is in a message. Returns false if <see cref="Read(ByteString, string, string)"/> would refuse it.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> text, out SessionId id)
-    {
-        id = default;
-        return bytes.Length <= MaxBytes
-            && SessionId.TryRead(bytes.IsEmpty ? Encoding.UTF8.GetString(text) : Base64Url.EncodeToString(bytes), out id)
-            && id.Route is null;
+        return Read(bytes.IsEmpty ? text : Base64Url.EncodeToString(bytes), route);
     }
 
     public static SessionId Read(string value, string route = "")

@@ -58,7 +58,7 @@ internal sealed class SharedNodeState(MemberId self)
         set => Volatile.Write(ref _peers, value);
     }
 
-    public SessionHandles Sessions { get; } = new();
+    public SessionHandles Sessions { get; init; } = new();
 
     /// <summary>What this node had in earlier lives and has not brought along yet, the earliest life first.</summary>
     public IReadOnlyList<FormerSessions> Former

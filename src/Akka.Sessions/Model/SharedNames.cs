@@ -1,0 +1,38 @@
+namespace Akka.Sessions.Model;
+
+/// <summary>
+/// Saves memory. The sessions of one application have the same attribute names, but each piece from the wire brings them anew. Where it
+/// can, this returns the same strings and the same sorted lists of them. It has a fixed number of places, in which a new entry replaces an
+/// old one. Any thread may use it.
+/// </summary>
+internal static class SharedNames
+{
+    private static readonly string?[] Names = new string?[1024];
+    private static readonly string[]?[] Lists = new string[]?[1024];
+
+    /// <summary>Returns a list equal to <paramref name="names"/>. Nobody may change it.</summary>
+    public static string[] Of(ReadOnlySpan<string> names)
+    {
+        var hash = default(HashCode);
+        foreach (var name in names) hash.Add(name, StringComparer.Ordinal);
+        ref var place = ref Lists[(uint)hash.ToHashCode() % (uint)Lists.Length];
+        var known = Volatile.Read(ref place);
+        if (known is not null && names.SequenceEqual(known)) return known;
+        var list = new string[names.Length];
+        for (var i = 0; i < list.Length; i++) list[i] = Of(names[i], names[i]);
+        Volatile.Write(ref place, list);
+        return list;
+    }
+
+    /// <param name="name">The name.</param>
+    /// <param name="asString">The same name, if the caller has it as a string.</param>
+    public static string Of(ReadOnlySpan<char> name, string? asString = null)
+    {
+        ref var place = ref Names[(uint)string.GetHashCode(name, StringComparison.Ordinal) % (uint)Names.Length];
+        var known = Volatile.Read(ref place);
+        if (known is not null && name.SequenceEqual(known)) return known;
+        known = asString ?? name.ToString();
+        Volatile.Write(ref place, known);
+        return known;
+    }
+}
