@@ -139,12 +139,13 @@ internal static class SessionFinder
         return true;
     }
 
-    // A node that is alone has all sessions, unless a cache or a removed node has more.
+    // A node that is alone has all sessions, unless a cache or a removed node has more, or the manager is about to merge a new id.
     private static bool IsNowhere(SessionNode node, SessionId id, out SessionLookup found)
     {
         found = new(null, null, IsCertain: true);
         return node is { Backup: null, IsStopped: false, Shared: { IsExpecting: false, MemberState: { IsReady: true, View.Members.Length: 1 } } }
-            && node.Shared is { IsAnyNodeAway: false, MayLackSessions: false } && !node.Shared.Sessions.TryGet(id, out _);
+            && node.Shared is { IsAnyNodeAway: false, MayLackSessions: false }
+            && node.Shared.Sessions.IdChanges.LeadingTo(id) is [] && !node.Shared.Sessions.TryGet(id, out _);
     }
 
     private static bool MayBeEnding(SessionNode node, SessionHandle handle, int votes = 0) =>

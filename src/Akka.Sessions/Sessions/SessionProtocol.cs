@@ -94,21 +94,20 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
         var written = request.Changes.HasWrites ? Written(request, now, out leased) : new SessionWrite(handle.State, SessionState.Empty);
         var changed = written.State.MoveTo(request.Target, now, surroundings.Writer);
         var moved = new SessionPiece(request.Target, changed.Moved);
-        var before = handle.State;
+
+        // The others hear of the change, and acknowledge it, only when the new id is here, so that whoever is told the new id finds the
+        // session under it. The content goes along, since another member may not have all of it, and whoever wrote that may be gone.
+        var (port, before) = (Port, handle.State);
+        var offer = OfferOf([new(handle.Id, changed.Old.Delta), moved], request.Commit, leased);
+        var bothIds = new Countdown(2, () => port.Offer(offer));
+        // The content goes first. So a reader who sees the end, and then asks the manager for the new id, finds the session there.
+        Port.ToManager(new MergeRequest(moved, default, bothIds) { IsOnlyHere = true, IsWhole = !handle.IsPartial });
         Publish(changed.Old.State);
         Tell(before, written.State, isHere: true);
         Tell(written.State, changed.Old.State, isHere: true);
         surroundings.Handles.Changes?.Mark(handle);
-
-        // The others hear of the change, and acknowledge it, only when the new id is here, so that whoever is told the new id finds the
-        // session under it. The content goes along, since another member may not have all of it, and whoever wrote that may be gone.
-        var port = Port;
-        var offer = OfferOf([new(handle.Id, changed.Old.Delta), moved], request.Commit, leased);
-        Port.ToManager(new MergeRequest(moved, default, new Countdown(1, () => port.Offer(offer)))
-        {
-            IsOnlyHere = true, IsWhole = !handle.IsPartial,
-        });
         TellOfUse();
+        bothIds.Signal();
     }
 
     private void OnMerge(MergeRequest request)
@@ -121,6 +120,8 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
             // A batch that was sent again brings no new access: the one in it may have been long ago.
             if (!ReferenceEquals(before, outcome.State)) handle.NoteAccess(request.Piece, surroundings.Clock.GetUptime());
             if (request.Piece.IsLeased) NoteLeased(request, before);
+            // The content goes to the new id before readers see the end, as in ChangeId.
+            Forward(outcome.Forwards, request);
             Publish(outcome.State);
             // Somebody has asked for it, and is about to use it.
             if (request.IsWhole) (handle.IsPartial, handle.IsAwaited) = (false, true);
@@ -133,7 +134,6 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
                 changes.Mark(handle);
             }
 
-            Forward(outcome.Forwards, request);
             RemoveAgain(request);
             if (request.MayGuestsLack) PassOnToGuests(before);
             if (!ReferenceEquals(before, handle.State)) TellOfUse();

@@ -176,6 +176,24 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
         Assert.Equal(2, _replicator.ExpectMsg<Offer>().Pieces.Length);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_manager_gets_the_content_for_a_new_id_before_readers_see_the_end_of_the_former_id(bool isChangedHere)
+    {
+        var target = SessionId.New();
+        Commit("user", "ann");
+        var port = new WatchingPort(_handle);
+        object change = isChangedHere
+            ? new IdChangeRequest(_handle.Id, target, new SessionChanges(), new PendingCommit(CommitLevel.All))
+            : new MergeRequest(new(_handle.Id, _handle.State.MoveTo(target, Now, writer: 8).Old.Delta), default, Countdown: null);
+
+        new SessionProtocol(_handle, _surroundings with { Port = port }).Receive(change);
+
+        Assert.Equal((target, false), Assert.Single(port.Merges));
+        Assert.True(_handle.State.IsMoved);
+    }
+
     [Fact]
     public void A_merged_piece_counts_down_once_it_can_be_read()
     {
@@ -246,6 +264,18 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
         public void ToManager(object message) => manager.Tell(message, ActorRefs.NoSender);
 
         public void Offer(Offer offer) => replicator.Tell(offer, ActorRefs.NoSender);
+    }
+
+    private sealed class WatchingPort(SessionHandle former) : ISessionPort
+    {
+        public List<(SessionId Id, bool HadFormerEnded)> Merges { get; } = [];
+
+        public void ToManager(object message)
+        {
+            if (message is MergeRequest merge) Merges.Add((merge.Piece.Id, former.State.IsEnded));
+        }
+
+        public void Offer(Offer offer) => Assert.Fail("The manager has not merged the new id yet.");
     }
 
     private sealed class Parent : ReceiveActor
