@@ -5,21 +5,24 @@ using Akka.Sessions.Benchmarks.Web;
 namespace Akka.Sessions.Benchmarks.Folders;
 
 /// <summary>
-/// Two nodes with folders take turns with two nodes without. A folder gets a session once a second, however often it changes. So the writes
-/// go to a few sessions, which is the best case, and then each to another session, which is the worst case and causes rewrites.
+/// Two nodes with folders take turns with two nodes without. A folder gets a change once a round, however often it changes. So the writes
+/// go to a few sessions, which is the best case, and then each to another session, which is the worst case. Last, the same is
+/// measured while the files are rewritten.
 /// </summary>
 internal static class FolderWriteRun
 {
     private const int Sessions = 20_000;
     private const int Bytes = 100;
+    private const int Rounds = 12;
+    private const int TurnsInRewrite = 3;
+    private const string UsualRate = "2000";
 
     private static readonly TimeSpan TurnTime = TimeSpan.FromSeconds(3);
 
     // The changes of a turn reach the folder within a second.
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1.1);
 
-    private static readonly (int InUse, string Rate, int Rounds)[] Cases =
-        [(Sessions, Load.Full, 4), (Sessions, "2000", 12), (Load.Browsers, "2000", 4)];
+    private static readonly (int InUse, string Rate)[] Cases = [(Sessions, Load.Full), (Sessions, UsualRate), (Load.Browsers, UsualRate)];
 
     internal static async Task PrintAsync(TextWriter output, CancellationToken cancellationToken)
     {
@@ -30,51 +33,75 @@ internal static class FolderWriteRun
         var plainPeople = await People.ComeAsync([plainNodes.Port], Sessions, cancellationToken);
         var folderPeople = await People.ComeAsync([folderNodes.Port], Sessions, cancellationToken);
         await output.WriteLineAsync($"µs for a write without a folder, with one, and their ratio. Two nodes with a secret hold {Sessions} "
-            + $"sessions of {ServerApplication.Attributes} attributes of {Bytes} bytes. CPU time is the mean of all turns, on both nodes. "
+            + $"sessions of {ServerApplication.Attributes} attributes of {Bytes} bytes. CPU time is the mean of {Rounds} turns, on both nodes. "
             + "p99 is the median of the turns, with the middle half of the ratios.");
-        await output.WriteLineAsync($"{"",-30}{"rounds",7}{"rewrites",9}{"CPU",22}{"p99",22}");
-        foreach (var (inUse, rate, count) in Cases)
+        await output.WriteLineAsync($"{"",-30}{"CPU",22}{"p99",22}");
+        foreach (var (inUse, rate) in Cases)
         {
             using var plainLoad = await Load.OpenAsync(rate, plainNodes.Port, cancellationToken);
             using var folderLoad = await Load.OpenAsync(rate, folderNodes.Port, cancellationToken);
             if (inUse > Load.Browsers) (plainLoad.People, folderLoad.People) = (plainPeople, folderPeople);
-            var rounds = new List<(Turn Plain, Turn Folder)>();
+            List<Turn> plain = [], folder = [];
             // The first round is for warming up.
-            while (rounds.Count <= count)
+            while (folder.Count <= Rounds)
             {
-                var plain = await TakeTurnAsync(plainNodes, plainLoad, folders, cancellationToken);
-                rounds.Add((plain, await TakeTurnAsync(folderNodes, folderLoad, folders, cancellationToken)));
+                plain.Add(await TakeTurnAsync(plainNodes, plainLoad, cancellationToken));
+                folder.Add(await TakeTurnAsync(folderNodes, folderLoad, cancellationToken));
+                await FillWhileAsync(() => folders.IsRewriting, folderLoad, cancellationToken);
             }
 
-            rounds.RemoveAt(0);
-            Print(output, $"{inUse} in use, {(rate is Load.Full ? "full load" : $"{rate}/s")}", rounds);
-            if (rounds.FindAll(round => round.Folder.Rewrites > 0) is [_, ..] rewriting) Print(output, "  turns with a rewrite", rewriting);
+            Print(output, $"{inUse} in use, {(rate is Load.Full ? "full load" : $"{rate}/s")}", plain[1..], folder[1..]);
+            if ((inUse, rate) is not (Sessions, UsualRate)) continue;
+            (plain, folder) = await TakeTurnsInRewritesAsync((plainNodes, plainLoad), (folderNodes, folderLoad), folders, cancellationToken);
+            Print(output, "  while files are rewritten", plain, folder);
         }
     }
 
-    // A turn includes all the work that it causes, so that none of it disturbs the next turn.
-    private static async Task<Turn> TakeTurnAsync(Servers nodes, Load load, NodeFolders folders, CancellationToken cancellationToken)
+    // No rewrite runs during the turns of the nodes without a folder, because it would disturb those, too.
+    private static async Task<(List<Turn> Plain, List<Turn> Folder)> TakeTurnsInRewritesAsync(
+        (Servers Nodes, Load Load) without, (Servers Nodes, Load Load) with, NodeFolders folders, CancellationToken cancellationToken)
     {
-        var (cpu, rewrites) = (nodes.ProcessorTime(), folders.Rewrites);
-        var times = await load.RunAsync("/write", TurnTime, cancellationToken);
-        rewrites = folders.Rewrites - rewrites;
-        await Task.Delay(Rest, cancellationToken);
-        while (folders.IsRewriting) await Task.Delay(Rest / 10, cancellationToken);
-        return new((nodes.ProcessorTime() - cpu).TotalMicroseconds, times.Length, times[(int)(times.Length * 0.99)], rewrites);
+        List<Turn> plain = [], folder = [];
+        while (folder.Count < Rounds)
+        {
+            await FillWhileAsync(() => !folders.IsRewriting, with.Load, cancellationToken);
+            for (var left = TurnsInRewrite; left > 0 && folders.IsRewriting; left--)
+                folder.Add(await TakeTurnAsync(with.Nodes, with.Load, cancellationToken));
+            await FillWhileAsync(() => folders.IsRewriting, with.Load, cancellationToken);
+            while (plain.Count < folder.Count) plain.Add(await TakeTurnAsync(without.Nodes, without.Load, cancellationToken));
+        }
+
+        return (plain, folder);
     }
 
-    private static void Print(TextWriter output, string title, List<(Turn Plain, Turn Folder)> rounds)
+    // Writes all attributes of the sessions. That makes a rewrite begin, and speeds up one that is running.
+    private static async Task FillWhileAsync(Func<bool> condition, Load load, CancellationToken cancellationToken)
     {
-        var (plain, folder) = (rounds.ConvertAll(round => round.Plain), rounds.ConvertAll(round => round.Folder));
+        if (!condition()) return;
+        do await load.RunAsync("/write-all", Rest / 4, cancellationToken);
+        while (condition());
+        await Task.Delay(Rest, cancellationToken);
+    }
+
+    // A turn includes the writing of its changes, so that this doesn't disturb the next turn.
+    private static async Task<Turn> TakeTurnAsync(Servers nodes, Load load, CancellationToken cancellationToken)
+    {
+        var cpu = nodes.ProcessorTime();
+        var times = await load.RunAsync("/write", TurnTime, cancellationToken);
+        await Task.Delay(Rest, cancellationToken);
+        return new((nodes.ProcessorTime() - cpu).TotalMicroseconds, times.Length, times[(int)(times.Length * 0.99)]);
+    }
+
+    private static void Print(TextWriter output, string title, List<Turn> plain, List<Turn> folder)
+    {
         var (plainP99, folderP99) = (plain.ConvertAll(turn => turn.P99), folder.ConvertAll(turn => turn.P99));
         output.WriteLine(
-            FormattableString.Invariant($"{title,-30}{rounds.Count,7}{folder.Sum(turn => turn.Rewrites),9}")
-            + FormattableString.Invariant($"{Cpu(plain),8:F0}{Cpu(folder),8:F0}{Cpu(folder) / Cpu(plain),6:F2}")
+            FormattableString.Invariant($"{title,-30}{Cpu(plain),8:F0}{Cpu(folder),8:F0}{Cpu(folder) / Cpu(plain),6:F2}")
             + FormattableString.Invariant($"{Median.Of(plainP99),11:F0}{Median.Of(folderP99),11:F0}  {Ratio.Of(folderP99, plainP99)}"));
 
         static double Cpu(List<Turn> turns) => turns.Sum(turn => turn.Cpu) / turns.Sum(turn => turn.Writes);
     }
 
-    /// <summary>The times are in µs. Only the rewrites count that began while the browsers wrote.</summary>
-    private sealed record Turn(double Cpu, int Writes, double P99, int Rewrites);
+    /// <summary>The times are in µs.</summary>
+    private sealed record Turn(double Cpu, int Writes, double P99);
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Sessions.Benchmarks.Nodes;
 
 namespace Akka.Sessions.Benchmarks.Folders;
@@ -9,11 +8,6 @@ internal sealed class NodeFolders : IDisposable
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("akka-sessions-folders-");
 
     internal long Bytes => Files.Sum(file => file.Length);
-
-    /// <summary>The rewrites that have begun, on all nodes. Each of them starts the file with the next number.</summary>
-    internal int Rewrites => Files
-        .GroupBy(file => file.DirectoryName, StringComparer.Ordinal)
-        .Sum(files => files.Max(file => int.Parse(Path.GetFileNameWithoutExtension(file.Name), CultureInfo.InvariantCulture)));
 
     /// <summary>A node has several files only during a rewrite.</summary>
     internal bool IsRewriting => Files.Count() > _home.GetDirectories().Length;

@@ -142,11 +142,10 @@ internal static class ServerApplication
             foreach (var name in names) session.Set(name, new byte[bytes]);
         }));
         app.MapGet("/read", context => AnswerAsync(context, session => session.TryGetValue(names[^1], out _)));
-        app.MapGet("/write", context => AnswerAsync(context, session =>
+        app.MapGet("/write", context => AnswerAsync(context, session => session.Set(names[^1], NewValue())));
+        app.MapGet("/write-all", context => AnswerAsync(context, session =>
         {
-            var value = new byte[bytes];
-            BitConverter.TryWriteBytes(value, Interlocked.Increment(ref writes));
-            session.Set(names[^1], value);
+            foreach (var name in names) session.Set(name, NewValue());
         }));
 
         app.MapGet("/count", context =>
@@ -157,6 +156,13 @@ internal static class ServerApplication
         });
         app.MapGet("/counted", context =>
             context.Response.WriteAsync((context.Session.GetInt32("count") ?? 0).ToString(CultureInfo.InvariantCulture)));
+
+        byte[] NewValue()
+        {
+            var value = new byte[bytes];
+            BitConverter.TryWriteBytes(value, Interlocked.Increment(ref writes));
+            return value;
+        }
 
         Task AnswerAsync(HttpContext context, Action<ISession> use)
         {

@@ -105,7 +105,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
         Publish(changed.Old.State);
         Tell(before, written.State, isHere: true);
         Tell(written.State, changed.Old.State, isHere: true);
-        surroundings.Handles.Changes?.Mark(handle);
+        surroundings.Handles.Changes?.Mark(handle, before);
         TellOfUse();
         bothIds.Signal();
     }
@@ -131,7 +131,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
             if (!ReferenceEquals(before, handle.State) && surroundings.Handles.Changes is { } changes
                 && (!changes.AreWritten || !request.IsHeldElsewhere || !before.IsEmpty))
             {
-                changes.Mark(handle);
+                changes.Mark(handle, before);
             }
 
             RemoveAgain(request);
@@ -230,7 +230,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
         var piece = new SessionPiece(handle.Id, write.Delta) { IsLeased = leased is not null };
         handle.NoteAccess(piece, surroundings.Clock.GetUptime());
         Publish(write.State);
-        surroundings.Handles.Changes?.Mark(handle);
+        surroundings.Handles.Changes?.Mark(handle, before);
         Tell(before, write.State, isHere: true);
         Port.Offer(OfferOf([piece], commit, leased));
     }

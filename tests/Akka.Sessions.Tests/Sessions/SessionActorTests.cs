@@ -82,7 +82,7 @@ public sealed class SessionActorTests : TestKit.Xunit2.TestKit
         Tell(new MergeRequest(piece, default, new Countdown(1, () => TestActor.Tell("merged"))) { IsOnlyHere = isOnlyHere });
 
         ExpectMsg("merged");
-        Assert.Equal(isToBeCached, _handles.Changes.Take().Contains(_handle));
+        Assert.Equal(isToBeCached, _handles.Changes.Take().ContainsKey(_handle));
     }
 
     [Fact]

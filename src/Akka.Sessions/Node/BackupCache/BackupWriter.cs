@@ -85,7 +85,7 @@ internal sealed class BackupWriter
     private void Collect(TimeSpan now)
     {
         _waiting.RemoveForgotten(now);
-        foreach (var session in _changes.Take()) Add(session, now);
+        foreach (var session in _changes.Take().Keys) Add(session, now);
         var standing = _node.Shared.MemberState;
         _writers.Note(_losses.WritersIn(standing.View), standing.Placement, now);
         if (now - _renewedAt < _node.Settings.AccessInterval) return;

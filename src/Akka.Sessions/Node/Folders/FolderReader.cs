@@ -11,7 +11,7 @@ internal sealed record FolderContext(SessionSettings Settings, TimeProvider Cloc
 /// <param name="Keys">The keys that the nodes share.</param>
 internal sealed record FolderContent(StoredSessions? Sessions, IReadOnlyCollection<string> Keys);
 
-/// <summary>Turns the records of a folder into sessions. The last record of a session counts.</summary>
+/// <summary>Turns the records of a folder into sessions. The last whole record of a session counts, with the changes after it.</summary>
 internal sealed class FolderReader
 {
     private readonly HashSet<string> _keys = new(StringComparer.Ordinal);
@@ -72,7 +72,7 @@ internal sealed class FolderReader
         switch (kind)
         {
             case RecordKind.Session: TakeSession(pieces); break;
-            case RecordKind.Accesses: TakeAccesses(pieces); break;
+            case RecordKind.Changes: TakeChanges(pieces); break;
             case RecordKind.Key: _keys.Add(Encoding.UTF8.GetString(content.Span)); break;
             case RecordKind.Contact: _card = ClusterMergeFormat.ReadCard(content.Span); break;
             case RecordKind.RewriteBegun: (_earlier, _states) = (All(), []); break;
@@ -89,12 +89,12 @@ internal sealed class FolderReader
         _states[id] = state;
     }
 
-    private void TakeAccesses(IReadOnlyList<SessionPiece> accesses)
+    private void TakeChanges(IReadOnlyList<SessionPiece> changes)
     {
-        foreach (var (id, access, _) in accesses)
+        foreach (var (id, change, _) in changes)
         {
             var states = _states.ContainsKey(id) ? _states : _earlier;
-            if (states.GetValueOrDefault(id) is { IsEnded: false } state) states[id] = SessionState.Merge(state, access);
+            if (states.GetValueOrDefault(id) is { IsEnded: false } state) states[id] = SessionState.Merge(state, change);
         }
     }
 

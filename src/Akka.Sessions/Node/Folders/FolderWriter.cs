@@ -12,6 +12,9 @@ namespace Akka.Sessions.Folders;
 /// <param name="context">The settings, the time and the log.</param>
 internal sealed class FolderWriter(IRecordLog files, FolderContext context)
 {
+    // A copy that isn't urgent has this time for the bytes of one round.
+    private static readonly TimeSpan SlowRound = TimeSpan.FromSeconds(16);
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
     // So that sessions which have ended don't stay on the disk for long.
@@ -44,11 +47,14 @@ internal sealed class FolderWriter(IRecordLog files, FolderContext context)
         Rewriting,
     }
 
-    /// <summary>The bytes that a rewrite copies in one round. A file grows by at least as many before it is rewritten.</summary>
+    /// <summary>The bytes that an urgent copy takes in one round. A file grows by at least as many before it is rewritten.</summary>
     public long RoundBytes { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>Any order of sessions will do, but the simulation needs the same order in every run.</summary>
     public Func<IEnumerable<SessionHandle>, IEnumerable<SessionHandle>> Order { get; init; } = static sessions => sessions;
+
+    /// <summary>Called on any thread when so many changes wait that the next round should begin early.</summary>
+    public Action? Wake { get; init; }
 
     /// <summary>The files were given up, and don't have all sessions again yet.</summary>
     public bool IsFailing => _failedAt is not null;
@@ -77,6 +83,7 @@ internal sealed class FolderWriter(IRecordLog files, FolderContext context)
     private void Follow(SharedNodeState node)
     {
         _life = (node, new(files, node.Sessions, context, Order));
+        node.Sessions.Changes!.ManyMarked = Wake;
         if (_stage is not Stage.Closed) _stage = Stage.Open;
     }
 
@@ -94,9 +101,9 @@ internal sealed class FolderWriter(IRecordLog files, FolderContext context)
         if (_stage is Stage.Closed or Stage.Open || (_stage is Stage.Current && IsRewriteDue)) BeginRewrite(records);
         var before = files.Length;
         AppendKeys(keys);
-        records.AppendChanges();
+        records.AppendChanges(isCopied: _stage is not Stage.Copying);
         records.AppendAccesses(isLast);
-        var hasMore = _stage is not Stage.Current && ContinueCopy(records, changed: files.Length - before);
+        var hasMore = _stage is not Stage.Current && ContinueCopy(records, changed: files.Length - before, isLast);
         if (summary is not null && !hasMore && _stage is not Stage.Current) FinishRewrite(node, summary);
         else if (summary is not null && _stage is not Stage.Copying && (files.Length > before || IsNews(summary))) Append(node, summary);
         if (files.Length > before) files.Flush();
@@ -121,11 +128,14 @@ internal sealed class FolderWriter(IRecordLog files, FolderContext context)
         (_stage, _copy) = (_stage is Stage.Current ? Stage.Rewriting : Stage.Copying, (0, Now));
     }
 
-    // The copy must be faster than the changes, otherwise the file would grow without end.
-    private bool ContinueCopy(SessionRecords records, long changed)
+    // The copy must be faster than the changes, otherwise the file would grow without end. Beyond that it may be slow while the earlier
+    // file has all sessions, so that requests don't notice it.
+    private bool ContinueCopy(SessionRecords records, long changed, bool isLast)
     {
         var before = files.Length;
-        var hasMore = records.ContinueCopy(Math.Max(RoundBytes, 2 * changed));
+        var due = (long)((Now - _copy.At) / SlowRound * RoundBytes) - _copy.Bytes;
+        var least = _stage is Stage.Rewriting && !isLast ? Math.Min(due, RoundBytes) : RoundBytes;
+        var hasMore = records.ContinueCopy(Math.Max(least, 2 * changed));
         _copy.Bytes += files.Length - before;
         return hasMore;
     }

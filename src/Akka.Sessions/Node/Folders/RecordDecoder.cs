@@ -1,45 +1,70 @@
 using System.Buffers;
-using System.Runtime.ExceptionServices;
 
 namespace Akka.Sessions.Folders;
 
-/// <summary>Decodes the sessions in records on all processors, because that takes most of the time until a node is ready.</summary>
+/// <summary>
+/// Decodes the sessions in records on other threads, while the caller reads on. That takes most of the time until a node is ready.
+/// </summary>
 /// <param name="take">Gets the records in their order, on the calling thread, each with its pieces if it has any.</param>
 internal sealed class RecordDecoder(Action<RecordKind, ReadOnlyMemory<byte>, IReadOnlyList<SessionPiece>> take)
 {
-    private const int BatchBytes = 2 * 1024 * 1024;
+    private const int BatchBytes = 512 * 1024;
 
-    private readonly ArrayBufferWriter<byte> _bytes = new();
-    private readonly List<(RecordKind Kind, Range Place)> _records = [];
+    private readonly Queue<Task<Batch>> _decoding = new();
+    private Batch _filling = new();
 
+    /// <exception cref="WireFormatException">An earlier record can't be decoded.</exception>
     public void Add(RecordKind kind, ReadOnlyMemory<byte> content)
     {
-        _records.Add((kind, _bytes.WrittenCount..(_bytes.WrittenCount + content.Length)));
-        _bytes.Write(content.Span);
-        if (_bytes.WrittenCount >= BatchBytes) Flush();
+        _filling.Add(kind, content.Span);
+        if (_filling.Bytes < BatchBytes) return;
+        _decoding.Enqueue(Task.Run(_filling.Decode));
+        _filling = _decoding.Count > 2 * Environment.ProcessorCount ? PassOnOldest() : new();
     }
 
     /// <summary>Passes on the records that are still here.</summary>
     /// <exception cref="WireFormatException">A record can't be decoded.</exception>
     public void Flush()
     {
-        var pieces = new IReadOnlyList<SessionPiece>[_records.Count];
-        // A few records aren't worth other threads.
-        var options = new ParallelOptions { MaxDegreeOfParallelism = _bytes.WrittenCount < BatchBytes ? 1 : Environment.ProcessorCount };
-        try
-        {
-            Parallel.For(0, pieces.Length, options, at => pieces[at] = Decode(_records[at].Kind, _records[at].Place));
-        }
-        catch (AggregateException e)
-        {
-            ExceptionDispatchInfo.Throw(e.InnerExceptions[0]);
-        }
-
-        foreach (var (at, (kind, place)) in _records.Index()) take(kind, _bytes.WrittenMemory[place], pieces[at]);
-        _records.Clear();
-        _bytes.ResetWrittenCount();
+        while (_decoding.Count > 0) PassOnOldest();
+        _filling.Decode().PassOn(take);
     }
 
-    private IReadOnlyList<SessionPiece> Decode(RecordKind kind, Range place) =>
-        kind is RecordKind.Session or RecordKind.Accesses ? PieceCodec.Read(_bytes.WrittenMemory[place], PieceCodec.NoAuthor) : [];
+    private Batch PassOnOldest() => _decoding.Dequeue().GetAwaiter().GetResult().PassOn(take);
+
+    private sealed class Batch
+    {
+        private readonly ArrayBufferWriter<byte> _bytes = new();
+        private readonly List<(RecordKind Kind, Range Place)> _records = [];
+        private readonly List<IReadOnlyList<SessionPiece>> _pieces = [];
+
+        public int Bytes => _bytes.WrittenCount;
+
+        public void Add(RecordKind kind, ReadOnlySpan<byte> content)
+        {
+            _records.Add((kind, Bytes..(Bytes + content.Length)));
+            _bytes.Write(content);
+        }
+
+        public Batch Decode()
+        {
+            foreach (var (kind, place) in _records)
+            {
+                var hasPieces = kind is RecordKind.Session or RecordKind.Changes;
+                _pieces.Add(hasPieces ? PieceCodec.Read(_bytes.WrittenMemory[place], PieceCodec.NoAuthor) : []);
+            }
+
+            return this;
+        }
+
+        /// <summary>Returns this batch, which is empty again.</summary>
+        public Batch PassOn(Action<RecordKind, ReadOnlyMemory<byte>, IReadOnlyList<SessionPiece>> take)
+        {
+            foreach (var (at, (kind, place)) in _records.Index()) take(kind, _bytes.WrittenMemory[place], _pieces[at]);
+            _records.Clear();
+            _pieces.Clear();
+            _bytes.ResetWrittenCount();
+            return this;
+        }
+    }
 }

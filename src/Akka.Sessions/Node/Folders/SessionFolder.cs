@@ -12,7 +12,9 @@ internal sealed class SessionFolder : IAsyncDisposable
     private readonly FolderFiles _files;
     private readonly FolderContext _context;
     private readonly FolderWriter _writer;
+#pragma warning disable CA2213 // Nobody uses its wait handle, and a session may still release it when the folder is closed.
     private readonly SemaphoreSlim _wake = new(0);
+#pragma warning restore CA2213
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private StoredSessions? _stored;
     private SharedNodeState? _node;
@@ -20,13 +22,16 @@ internal sealed class SessionFolder : IAsyncDisposable
     private volatile bool _hasFailed;
     private long _lastRound;
 
-    private SessionFolder(FolderFiles files, FolderContext context, FolderContent content) =>
-        (_files, _context, _writer, _stored, Keys) = (files, context, new(files, context), content.Sessions, content.Keys);
+    private SessionFolder(FolderFiles files, FolderContext context, FolderContent content)
+    {
+        (_files, _context, _stored, Keys) = (files, context, content.Sessions, content.Keys);
+        _writer = new(files, context) { Wake = () => _wake.Release() };
+    }
 
     /// <summary>The shared keys that the last process had.</summary>
     public IReadOnlyCollection<string> Keys { get; }
 
-    /// <summary>The time between two rounds. A crash loses that, and the time that the disk needs.</summary>
+    /// <summary>The longest time between two rounds. A crash loses that, and the time that the disk needs.</summary>
     public TimeSpan Period { get; private set; } = TimeSpan.FromSeconds(1);
 
     public string Path => _files.Path;
@@ -92,8 +97,7 @@ internal sealed class SessionFolder : IAsyncDisposable
         Volatile.Write(ref _lastRound, _context.Clock.GetTimestamp());
         while (!_closed.Task.IsCompleted && !IsDiskSilent)
             await _closed.Task.WaitAsync(Period, _context.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_closed.Task.IsCompleted) _wake.Dispose();
-        else _context.Log.FolderNotClosed(DiskTimeout);
+        if (!_closed.Task.IsCompleted) _context.Log.FolderNotClosed(DiskTimeout);
     }
 
     private void Run(Func<IReadOnlyCollection<string>> keys)

@@ -16,12 +16,17 @@ internal sealed class SessionRecords(
     private TimeSpan _accessesAt = context.Clock.GetUptime();
 
     /// <summary>Appends the sessions that have changed since the last call.</summary>
-    public void AppendChanges()
+    /// <param name="isCopied">The files have all sessions of this life, so they need only the attributes that have changed.</param>
+    public void AppendChanges(bool isCopied)
     {
+        var changed = sessions.Changes!.Take();
         _unconfirmed = sessions.Unconfirmed.BySession(sessions);
         (var postponed, _postponed) = (_postponed, []);
         foreach (var session in postponed) Append(session, mayPostpone: false);
-        foreach (var session in order(sessions.Changes!.Take())) Append(session);
+        foreach (var session in order(changed.Keys).Where(IsKept))
+        {
+            if (!isCopied || !TryAppendChange(session, changed[session])) Append(session);
+        }
     }
 
     /// <summary>Appends the last accesses of sessions, if they are due. They are as late as they reach other nodes.</summary>
@@ -33,7 +38,7 @@ internal sealed class SessionRecords(
         _accessesAt = now;
         var used = sessions.All.Where(session => session.IdleFor(now) <= since + interval && HasUnwrittenAccess(session));
         foreach (var some in order(used).Select(session => new SessionAccess(session.Id, session.LastAccessed)).Chunk(AccessesPerRecord))
-            files.Append(RecordKind.Accesses, PieceCodec.Write(some));
+            files.Append(RecordKind.Changes, PieceCodec.Write(some));
     }
 
     public void BeginCopy() => _uncopied = order(sessions.All).GetEnumerator();
@@ -55,6 +60,20 @@ internal sealed class SessionRecords(
     // Entries of the distributed cache may be lost at any time, and each write would store a whole partition.
     private static bool IsKept(SessionHandle session) => !CacheKey.IsPartition(session.Id);
 
+    private static byte[] Encode(SessionPiece piece) => PieceParts.Fits(piece)
+        ? PieceCodec.Write(piece, PieceCodec.NoAuthor)
+        : [.. PieceParts.Of(piece).SelectMany(part => PieceCodec.Write(part, PieceCodec.NoAuthor))];
+
+    // A write that is set back must replace what the files have, and a merge would not do that.
+    private bool TryAppendChange(SessionHandle session, SessionState before)
+    {
+        var state = session.WholeAt(context.Clock.GetUptime()).State;
+        if (!SessionHandle.IsLive(before) || state.IsEnded || _unconfirmed.Contains(session.Id)) return false;
+        if (state.Attributes.ChangesSince(before.Attributes) is not { } attributes) return false;
+        files.Append(RecordKind.Changes, Encode(new(session.Id, state.With(attributes))));
+        return true;
+    }
+
     private void Append(SessionHandle session, bool mayPostpone = true, int hops = 0)
     {
         var whole = session.WholeAt(context.Clock.GetUptime());
@@ -74,9 +93,6 @@ internal sealed class SessionRecords(
         }
 
         // If the node crashes, the lease goes to a holder that may never see these writes.
-        var stored = new SessionPiece(whole.Id, UnconfirmedWrites.SetBack(whole.State, _unconfirmed[whole.Id]));
-        files.Append(RecordKind.Session, PieceParts.Fits(stored)
-            ? PieceCodec.Write(stored, PieceCodec.NoAuthor)
-            : [.. PieceParts.Of(stored).SelectMany(part => PieceCodec.Write(part, PieceCodec.NoAuthor))]);
+        files.Append(RecordKind.Session, Encode(new(whole.Id, UnconfirmedWrites.SetBack(whole.State, _unconfirmed[whole.Id]))));
     }
 }

@@ -64,6 +64,43 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public void A_changed_attribute_is_stored_without_the_other_attributes()
+    {
+        using var node = Start();
+        node.Change(1, state => Written(node, state, "big", new byte[10_000]));
+        node.Set(1, "tea");
+        node.Write();
+        var length = node.Length;
+
+        node.Set(1, "milk");
+        node.Write();
+
+        Assert.InRange(node.Length - length, 1, 500);
+    }
+
+    [Fact]
+    public void After_any_changes_and_rewrites_the_next_process_finds_what_the_last_round_has_seen()
+    {
+        output.WriteLine($"Replay with SESSIONS_SEED={Law.Seed}.");
+        var random = new Random((int)Law.Seed);
+        IReadOnlyDictionary<SessionId, SessionState> written = new Dictionary<SessionId, SessionState>();
+        for (var process = 0; process < 10; process++)
+        {
+            using var node = Start(roundBytes: 600);
+            Assert.Equal(written, node.Found.Sessions?.States ?? new Dictionary<SessionId, SessionState>());
+            for (var change = random.Next(20, 200); change > 0; change--)
+            {
+                var value = random.Next(4) > 0 ? new byte[random.Next(1500)] : null;
+                node.Change(random.Next(8), state => Written(node, state, $"name {random.Next(4)}", value));
+                if (random.Next(5) == 0) node.Write();
+            }
+
+            while (node.Write()) continue;
+            written = node.Shared.Sessions.All.ToDictionary(session => session.Id, session => session.State);
+        }
+    }
+
+    [Fact]
     public void An_idle_node_writes_only_every_ten_seconds()
     {
         using var node = Start();
@@ -111,7 +148,7 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
             {
                 for (var number = 1; number < 50; number++) node.Set(number, "tea");
                 // They were here before the node had all sessions, so only the copy writes them.
-                Assert.Equal(49, node.Shared.Sessions.Changes!.Take().Count());
+                Assert.Equal(49, node.Shared.Sessions.Changes!.Take().Count);
                 Assert.True(node.Write(seconds: 3600));
                 while (isFinished && node.Write(seconds: 0)) continue;
             }
@@ -254,6 +291,13 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
     }
 
     public void Dispose() => _folder.Dispose();
+
+    private static SessionState Written(WritingNode node, SessionState state, string name, byte[]? value)
+    {
+        var now = node.Clock.GetUtcNow();
+        var changes = new SessionChanges { Created = now, Accessed = now, Attributes = new Dictionary<string, byte[]?> { [name] = value } };
+        return state.Write(changes, now, A.Incarnation).State;
+    }
 
     private WritingNode Start(string hocon = "", long roundBytes = 1024 * 1024) => new(_folder.Open(), hocon, roundBytes);
 }

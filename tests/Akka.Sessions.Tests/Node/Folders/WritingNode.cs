@@ -71,8 +71,9 @@ internal sealed class WritingNode : IRecordLog, ILogger, IDisposable
     public SessionHandle Change(int number, Func<SessionState, SessionState> change)
     {
         if (!Shared.Sessions.TryGet(IdOf(number), out var handle)) Shared.Sessions.Add(handle = new(IdOf(number)));
-        handle.Publish(change(handle.State), Shared.Sessions.Digests, isHeard: false);
-        Shared.Sessions.Changes!.Mark(handle);
+        var before = handle.State;
+        handle.Publish(change(before), Shared.Sessions.Digests, isHeard: false);
+        Shared.Sessions.Changes!.Mark(handle, before);
         return handle;
     }
 

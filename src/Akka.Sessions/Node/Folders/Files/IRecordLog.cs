@@ -6,8 +6,8 @@ internal enum RecordKind : byte
     /// <summary>A whole session, or its end.</summary>
     Session = 1,
 
-    /// <summary>When sessions were last used.</summary>
-    Accesses = 2,
+    /// <summary>Changed attributes and last accesses, which are merged into the sessions of earlier records.</summary>
+    Changes = 2,
 
     /// <summary>One of the keys that the nodes share.</summary>
     Key = 3,

@@ -193,6 +193,6 @@ public sealed class FolderFilesTests : IDisposable
 
         Assert.Null(files.Read((kind, content) => read.Add($"{kind} {Encoding.Latin1.GetString(content.Span)}")));
 
-        Assert.Equal(["Key tea", $"Session {new string('x', 66_000)}", "Accesses ", "200 milk", "Contact bread"], read);
+        Assert.Equal(["Key tea", $"Session {new string('x', 66_000)}", "Changes ", "200 milk", "Contact bread"], read);
     }
 }
