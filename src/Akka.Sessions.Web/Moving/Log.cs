@@ -6,7 +6,7 @@ namespace Akka.Sessions.Web.Moving;
 internal static partial class Log
 {
     /// <summary>The events that may come with every request. Their repeats are counted.</summary>
-    public static readonly int[] Throttled = [4102, 4104];
+    public static readonly int[] Throttled = [4102, 4104, 4108];
 
     [LoggerMessage(4100, LogLevel.Information,
         "This node has seen no change by an old node for {IdleTimeout}. When all nodes have logged this and no old node runs, remove "
@@ -39,4 +39,9 @@ internal static partial class Log
     [LoggerMessage(4107, LogLevel.Warning,
         "The Data Protection keys of the old nodes could not be read. This node uses those of its cluster")]
     public static partial void OldKeysNotRead(this ILogger log, Exception cause);
+
+    [LoggerMessage(4108, LogLevel.Error,
+        "{Count} ended sessions wait for the cache of the old nodes, and further ones are not remembered. Old nodes will serve those again "
+        + "until they expire, unless you empty the cache")]
+    public static partial void EndNotRemembered(this ILogger log, int count);
 }

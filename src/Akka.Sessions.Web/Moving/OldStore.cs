@@ -22,8 +22,8 @@ internal sealed class OldStore(
     IDistributedCache? cache = null)
 {
     public const int FailuresInARow = 3;
+    public const int MostWaitingEnds = 100_000;
 
-    private const int MostWaitingEnds = 100_000;
     private const string ProbeKey = "akka-sessions-probe";
 
     // The default of IOTimeout is a minute, which suits a server that has no other copy of the session.
@@ -76,6 +76,7 @@ internal sealed class OldStore(
         var isDone = !IsDown && await TryAsync(() => ended is null ? _cache.RemoveAsync(key) : _cache.SetAsync(key, ended, _lifetime));
         if (isDone) _waitingEnds.TryRemove(key, out _);
         else if (_waitingEnds.Count < MostWaitingEnds) _waitingEnds[key] = true;
+        else if (!_waitingEnds.ContainsKey(key)) Log.EndNotRemembered(MostWaitingEnds);
         return isDone;
     }
 

@@ -51,6 +51,18 @@ public sealed class OldStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task It_is_logged_when_too_many_ends_wait_for_the_cache()
+    {
+        _cache.Outcome = Task.FromException(new IOException("The cache is down."));
+        for (var number = 0; number < OldStore.MostWaitingEnds; number++) await Store.EndAsync($"{number}");
+        Assert.Equal(["Warning 4102"], Events());
+
+        await Store.EndAsync(Key);
+
+        Assert.Equal(["Warning 4102", "Error 4108"], Events());
+    }
+
+    [Fact]
     public async Task A_write_that_arrives_after_its_timeout_undoes_no_later_change()
     {
         await WriteAsOldNodeAsync("a");
