@@ -33,8 +33,8 @@ internal static class FolderWriteRun
         var plainPeople = await People.ComeAsync([plainNodes.Port], Sessions, cancellationToken);
         var folderPeople = await People.ComeAsync([folderNodes.Port], Sessions, cancellationToken);
         await output.WriteLineAsync($"µs for a write without a folder, with one, and their ratio. Two nodes with a secret hold {Sessions} "
-            + $"sessions of {ServerApplication.Attributes} attributes of {Bytes} bytes. CPU time is the mean of {Rounds} turns, on both nodes. "
-            + "p99 is the median of the turns, with the middle half of the ratios.");
+            + $"sessions of {ServerApplication.Attributes} attributes of {Bytes} bytes. CPU time is the mean of {Rounds} turns, on both "
+            + "nodes. p99 is the median of the turns, with the middle half of the ratios.");
         await output.WriteLineAsync($"{"",-30}{"CPU",22}{"p99",22}");
         foreach (var (inUse, rate) in Cases)
         {
@@ -52,7 +52,8 @@ internal static class FolderWriteRun
 
             Print(output, $"{inUse} in use, {(rate is Load.Full ? "full load" : $"{rate}/s")}", plain[1..], folder[1..]);
             if ((inUse, rate) is not (Sessions, UsualRate)) continue;
-            (plain, folder) = await TakeTurnsInRewritesAsync((plainNodes, plainLoad), (folderNodes, folderLoad), folders, cancellationToken);
+            (plain, folder) =
+                await TakeTurnsInRewritesAsync((plainNodes, plainLoad), (folderNodes, folderLoad), folders, cancellationToken);
             Print(output, "  while files are rewritten", plain, folder);
         }
     }

@@ -61,6 +61,35 @@ public sealed class PieceCodecTests
         Assert.Throws<WireFormatException>(() => PieceCodec.Read(unnamed, Author, static _ => false));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1024 - AttributeCell.HeaderBytes)]
+    [InlineData(5000)]
+    public void What_was_read_stays_the_same_when_more_is_read(int bytes)
+    {
+        var (first, second) = (PieceWith(1), PieceWith(2));
+
+        var read = PieceCodec.Read(PieceCodec.Write(first, Author), Author);
+        PieceCodec.Read(PieceCodec.Write(second, Author), Author);
+
+        Assert.Equal([first], read);
+
+        SessionPiece PieceWith(byte filling) => new(Pieces.Id(1), SessionState.Of(
+            AttributeSet.Of([("a", AttributeCell.Written(Enumerable.Repeat(filling, bytes).ToArray(), new(filling, Author)))])));
+    }
+
+    [Fact]
+    public void A_name_that_is_no_text_is_refused()
+    {
+        var delta = new Format.SessionDelta { IdText = Pieces.Id(1).Value, Time = 1, Attributes = { new Format.Attribute { Name = "~" } } };
+        var payload = new Format.Pieces { Delta = { delta } }.ToByteArray();
+        payload[^1] = 0xFF;
+
+        var refusal = Assert.Throws<WireFormatException>(() => PieceCodec.Read(payload, Author));
+
+        Assert.Contains("UTF-8", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void However_often_an_id_was_moved_its_end_can_be_read()
     {

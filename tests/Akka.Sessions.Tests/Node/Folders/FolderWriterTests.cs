@@ -79,6 +79,19 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public void Many_changed_sessions_begin_a_round_early_and_many_changes_of_one_session_do_not()
+    {
+        using var node = Start();
+        node.Write();
+
+        for (var change = 0; change < ChangedSessions.Many; change++) node.Set(0, "tea");
+        Assert.Equal(0, node.Wakes);
+        for (var number = 1; number < 2 * ChangedSessions.Many; number++) node.Set(number, "tea");
+
+        Assert.Equal(1, node.Wakes);
+    }
+
+    [Fact]
     public void After_any_changes_and_rewrites_the_next_process_finds_what_the_last_round_has_seen()
     {
         output.WriteLine($"Replay with SESSIONS_SEED={Law.Seed}.");

@@ -13,7 +13,7 @@ internal sealed class WritingNode : IRecordLog, ILogger, IDisposable
     public WritingNode(FolderFiles files, string hocon = "", long roundBytes = 1024 * 1024)
     {
         var context = new FolderContext(SettingsTests.Read(hocon), Clock, this);
-        (_files, _writer) = (files, new(this, context) { RoundBytes = roundBytes });
+        (_files, _writer) = (files, new(this, context) { RoundBytes = roundBytes, Wake = () => Wakes++ });
         try
         {
             Found = FolderReader.Read(files, context);
@@ -37,6 +37,9 @@ internal sealed class WritingNode : IRecordLog, ILogger, IDisposable
     public List<string> Keys { get; } = [];
 
     public List<int> Events { get; } = [];
+
+    /// <summary>How often the writer has asked for an early round.</summary>
+    public int Wakes { get; private set; }
 
     public bool IsFailing => _writer.IsFailing;
 
