@@ -19,13 +19,16 @@ internal sealed class ChangedSessions
     /// </summary>
     public bool AreWritten { get; set; }
 
-    /// <summary>To be called when readers can see the change, since the state is read when the session is taken.</summary>
+    /// <summary>Only the session's writer calls this, after publishing the change. The state is read when the session is taken.</summary>
     /// <param name="session">The session.</param>
     /// <param name="before">Its state before the change.</param>
     public void Mark(SessionHandle session, SessionState before)
     {
         if (_marked.TryAdd(session, before) && Interlocked.Increment(ref _sinceTaken) == Many) ManyMarked?.Invoke();
     }
+
+    /// <summary>For any other thread, which may see a state whose change is not marked yet.</summary>
+    public void MarkWhole(SessionHandle session) => Mark(session, SessionState.Empty);
 
     /// <summary>Returns the marked sessions, each with its state before the first of its changes.</summary>
     public Dictionary<SessionHandle, SessionState> Take()
