@@ -67,10 +67,13 @@ internal sealed class SessionRecords(
     // A write that is set back must replace what the files have, and a merge would not do that.
     private bool TryAppendChange(SessionHandle session, SessionState before)
     {
-        var state = session.WholeAt(context.Clock.GetUptime()).State;
+        var state = session.State;
         if (!SessionHandle.IsLive(before) || state.IsEnded || _unconfirmed.Contains(session.Id)) return false;
         if (state.Attributes.ChangesSince(before.Attributes) is not { } attributes) return false;
-        files.Append(RecordKind.Changes, Encode(new(session.Id, state.With(attributes))));
+        var created = state.Created == before.Created ? null : state.Created;
+        var properties = state.Properties == before.Properties ? null : state.Properties;
+        var change = SessionState.Of(attributes, created, session.LastAccessed, properties, seen: state.HighestStamp);
+        files.Append(RecordKind.Changes, Encode(new(session.Id, change)));
         return true;
     }
 

@@ -309,7 +309,7 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
     {
         var now = node.Clock.GetUtcNow();
         var changes = new SessionChanges { Created = now, Accessed = now, Attributes = new Dictionary<string, byte[]?> { [name] = value } };
-        return state.Write(changes, now, A.Incarnation).State;
+        return state.Write(value is null ? changes with { Principal = name } : changes, now, A.Incarnation).State;
     }
 
     private WritingNode Start(string hocon = "", long roundBytes = 1024 * 1024) => new(_folder.Open(), hocon, roundBytes);
