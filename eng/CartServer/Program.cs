@@ -24,7 +24,12 @@ app.MapGet("/add", (HttpContext http) =>
 });
 app.MapGet("/items", (HttpContext http) => string.Join(' ', http.Session.Keys));
 app.MapGet("/put", (HttpContext http, string item) => http.Session.SetString(item, item));
-app.MapGet("/remove", (HttpContext http, string item) => http.Session.Remove(item));
+app.MapGet("/remove", (HttpContext http, string item) =>
+{
+    var isThere = http.Session.TryGetValue(item, out _);
+    http.Session.Remove(item);
+    return isThere ? "removed" : "missing";
+});
 app.MapGet("/sign-out", async http =>
     await http.Features.GetRequiredFeature<IReplicatedSessionFeature>().InvalidateAsync(http.RequestAborted));
 app.MapGet("/protect", (string text, IDataProtectionProvider keys) => keys.CreateProtector("token").Protect(text));

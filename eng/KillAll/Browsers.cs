@@ -50,18 +50,30 @@ internal sealed class Browsers(Nodes nodes)
 
     private async Task WriteAsync(Visit? visit, Random random)
     {
+        // Without them, a node may not have the item yet that it is to remove.
+        var tokens = new Dictionary<string, string>(StringComparer.Ordinal);
         for (; !_isKilled; await Task.Delay(Pause))
         {
             var isNew = visit is null;
+            if (isNew) tokens.Clear();
             visit ??= new();
             var change = visit.NextChange(random);
-            var response = await nodes.AskAsync(random.Next(Nodes.Count), change.Path, visit.Cookie);
+            var cookie = isNew ? null : string.Join("; ", tokens.Values.Prepend(visit.Cookie));
+            var response = await nodes.AskAsync(random.Next(Nodes.Count), change.Path, cookie);
+            if (response?.Body is "missing" && !_isKilled) throw new InvalidOperationException("A node lacks an item that was confirmed.");
+            foreach (var token in TokensIn(response?.Cookie)) tokens[token.Split('=')[0]] = token;
             visit.Note(change, response is null ? null : Stopwatch.GetTimestamp());
             if (response is not null) Interlocked.Increment(ref _changes);
-            if (isNew && (visit.Cookie = response?.Cookie) is not null) _visits.Enqueue(visit);
+            if (isNew && (visit.Cookie = SessionCookieIn(response?.Cookie)) is not null) _visits.Enqueue(visit);
             if (response is null || !visit.IsLive || random.Next(200) == 0) visit = null;
         }
     }
+
+    private static string? SessionCookieIn(string? cookies) => cookies?.Split("; ").FirstOrDefault(IsSessionCookie);
+
+    private static IEnumerable<string> TokensIn(string? cookies) => cookies?.Split("; ").Where(cookie => !IsSessionCookie(cookie)) ?? [];
+
+    private static bool IsSessionCookie(string cookie) => cookie.StartsWith(".Akka.Session=", StringComparison.Ordinal);
 
     private async Task<HashSet<string>> ItemsAsync(int node, Visit visit)
     {
