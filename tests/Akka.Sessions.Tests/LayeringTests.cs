@@ -33,7 +33,7 @@ public sealed partial class LayeringTests
         from source in Sources()
         where !Hosts.Concat(["Events", "Files", "Telemetry"]).Contains(source.Folder, StringComparer.Ordinal)
         where !Shells.Contains(source.Path, StringComparer.Ordinal)
-        where source.Path is not ("Node/Folders/SessionFolder.cs" or "Node/Folders/RecordDecoder.cs")
+        where source.Path != "Node/Folders/SessionFolder.cs"
         where Impure().IsMatch(source.Code)
         select source.Path);
 
