@@ -237,15 +237,15 @@ internal static class FailureModel
         ],
         ["A file is damaged or cut short"] =
         [
-            "FolderWriterTests.A_file_that_is_cut_or_damaged_anywhere_gives_all_sessions_or_an_error_and_none",
+            "FolderFaultTests.A_file_that_is_cut_or_damaged_anywhere_gives_all_sessions_or_an_error_and_none",
         ],
         ["The disk is full"] =
         [
-            "FolderWriterTests.A_full_disk_costs_the_sessions_in_the_folder_but_no_key_until_there_is_room_again",
+            "FolderFaultTests.A_full_disk_costs_the_sessions_in_the_folder_but_no_key_until_there_is_room_again",
         ],
         ["The disk turns read-only, or doesn't answer"] =
         [
-            "FolderWriterTests.A_disk_that_turns_read_only_is_reported_with_what_to_do",
+            "FolderFaultTests.A_disk_that_turns_read_only_is_reported_with_what_to_do",
         ],
     };
 }
