@@ -5,7 +5,7 @@ using Akka.Sessions.Benchmarks.Web;
 namespace Akka.Sessions.Benchmarks.Folders;
 
 /// <summary>
-/// Two nodes with folders take turns with two nodes without. A folder gets a change once a round, however often it changes. So the writes
+/// Two nodes with folders take turns with two nodes without. A folder stores only the last value of each round. So the writes
 /// go to a few sessions, which is the best case, and then each to another session, which is the worst case. Last, the same is
 /// measured while the files are rewritten.
 /// </summary>
