@@ -38,7 +38,7 @@ internal sealed class CacheAccessTimes(CachePartitions partitions)
         var mark = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(mark, now);
         _ = partitions.WriteAsync(
-            key.Partition, new Dictionary<string, byte[]?>(StringComparer.Ordinal) { [key.MarkName] = mark }, CommitLevel.None);
+            key.Partition, new Dictionary<string, byte[]?>(StringComparer.Ordinal) { [key.MarkName] = mark }, WaitFor.Nobody);
     }
 
     /// <summary>Forgets the uses of entries that are gone.</summary>

@@ -51,34 +51,35 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
         Node is { } node ? SessionFinder.WaitToJoinAsync(node, cancellationToken) : default;
 
     /// <summary>
-    /// Returns when all reachable members have the change, but after a fifth of the commit timeout at the latest. A failure is only logged,
+    /// Returns when the awaited members have the change, but after a fifth of the commit timeout at the latest. A failure is only logged,
     /// because no request should fail for a cache. Before the host has started, the change is kept for its start, and the caller doesn't wait.
     /// </summary>
     /// <param name="partition">Where.</param>
     /// <param name="changes">Attributes by name; <see langword="null"/> removes one.</param>
-    /// <param name="level">Who must have it.</param>
+    /// <param name="awaited">Who must have it.</param>
     /// <param name="cancellationToken">Gives up waiting; the change is on its way.</param>
     /// <returns>False if nothing was written.</returns>
     public Task<bool> WriteAsync(
-        int partition, IReadOnlyDictionary<string, byte[]?> changes, CommitLevel level, CancellationToken cancellationToken = default) =>
+        int partition, IReadOnlyDictionary<string, byte[]?> changes, WaitFor awaited, CancellationToken cancellationToken = default) =>
         Node is null && IsLeftForStart(partition, changes)
             ? Task.FromResult(true)
-            : WriteAsync(Node, partition, changes, level, cancellationToken);
+            : WriteAsync(Node, partition, changes, awaited, cancellationToken);
 
     // Many programs fill their cache first, and then start the host.
     private bool IsLeftForStart(int partition, IReadOnlyDictionary<string, byte[]?> changes) =>
         manager.TryDoAtStart(
-            node => _ = WriteAsync(node, partition, changes, CommitLevel.None, CancellationToken.None),
+            node => _ = WriteAsync(node, partition, changes, WaitFor.Nobody, CancellationToken.None),
             changes.Values.Sum(value => value?.LongLength ?? 0));
 
     private async Task<bool> WriteAsync(
-        SessionNode? node, int partition, IReadOnlyDictionary<string, byte[]?> changes, CommitLevel level, CancellationToken cancellationToken)
+        SessionNode? node, int partition, IReadOnlyDictionary<string, byte[]?> changes, WaitFor awaited, CancellationToken cancellationToken)
     {
         try
         {
             if (node is null) throw new InvalidOperationException("The host has not started yet.");
             node.ThrowIfStopped();
-            var (commit, began) = (new PendingCommit(level, reachableOnly: true), clock.GetTimestamp());
+            var (level, began) = (awaited is WaitFor.Nobody ? CommitLevel.None : CommitLevel.All, clock.GetTimestamp());
+            var commit = new PendingCommit(level, reachableOnly: true) { IsForAll = awaited is WaitFor.AllMembers };
             if (node.Shared.MemberState.Placement.IsEverywhere || IsHere(partition)) Commit(node, partition, changes, commit);
             else await CommitElsewhereAsync(node, partition, changes, commit, began, cancellationToken).ConfigureAwait(false);
             await commit.Task.WaitAsync(LeftOf(node, began), node.Clock, cancellationToken).ConfigureAwait(false);
@@ -150,4 +151,15 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
             IdleTimeout = Timeout.InfiniteTimeSpan,
             AbsoluteTimeout = Timeout.InfiniteTimeSpan,
         };
+}
+
+/// <summary>The reachable members that a write to the cache waits for.</summary>
+internal enum WaitFor
+{
+    Nobody,
+
+    /// <summary>The members that hold the entry. Without <c>akka.sessions.copies</c>, these are all members.</summary>
+    Holders,
+
+    AllMembers,
 }

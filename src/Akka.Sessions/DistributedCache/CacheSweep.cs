@@ -105,7 +105,7 @@ internal sealed class CacheSweep(CachePartitions partitions, CacheAccessTimes us
                 if (attributes.TryGetValue(key.MarkName, out _)) names[key.MarkName] = null;
             }
 
-            if (names.Count > 0) _ = partitions.WriteAsync(ofPartition.Key, names, CommitLevel.None);
+            if (names.Count > 0) _ = partitions.WriteAsync(ofPartition.Key, names, WaitFor.Nobody);
             foreach (var name in names.Keys) onRemoved(name);
         }
     }

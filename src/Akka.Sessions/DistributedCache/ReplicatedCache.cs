@@ -108,7 +108,7 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
         if (_hybrid.IsRemoving) return;
         var place = CacheKey.Of(key);
         // Also where there is none: one that another node has set may still be on its way, and does not come back then.
-        await _partitions.WriteAsync(place.Partition, Change(place, null), CommitLevel.All, token).ConfigureAwait(false);
+        await _partitions.WriteAsync(place.Partition, Change(place, null), WaitFor.Holders, token).ConfigureAwait(false);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -202,9 +202,13 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
         var entry = CacheEntry.Write(value, options, _clock.GetUtcNow());
         _copies.Note(place, key);
         if (CacheEntry.TryRead(entry, out var written)) _copies.Note(place, written);
-        var tagged = TagReads.IsTag(key) ? _tagged.RemoveRecentAsync(TagReads.TagOf(key), Now, token) : Task.CompletedTask;
+        var isTag = TagReads.IsTag(key);
+        var tagged = isTag ? _tagged.RemoveRecentAsync(TagReads.TagOf(key), Now, token) : Task.CompletedTask;
+        // HybridCache ignores all values from before the moment at which it is told of a tag. So every node must be told before the caller
+        // can store a new value.
+        var awaited = isTag ? WaitFor.AllMembers : WaitFor.Holders;
         // No room, for example. What was there before is out of date then, too, and removing it needs none.
-        if (!await _partitions.WriteAsync(place.Partition, Change(place, entry), CommitLevel.All, token).ConfigureAwait(false))
+        if (!await _partitions.WriteAsync(place.Partition, Change(place, entry), awaited, token).ConfigureAwait(false))
             await RemoveAsync(key, token).ConfigureAwait(false);
         await tagged.ConfigureAwait(false);
         if (_partitions.IsHere(place.Partition) && _sweep.IsFullWith(value.Length)) _timer.Change(TimeSpan.Zero, Period);

@@ -27,7 +27,7 @@ internal sealed class TaggedEntries(CachePartitions partitions, Action<string> o
         for (var partition = 0; partition < CacheKey.Partitions; partition++)
         {
             if (partitions.LastWriteTo(partition) < since || RemovalsIn(partitions.At(partition), text, since) is not { } changes) continue;
-            removals.Add(partitions.WriteAsync(partition, changes, CommitLevel.All, cancellationToken));
+            removals.Add(partitions.WriteAsync(partition, changes, WaitFor.Holders, cancellationToken));
             foreach (var name in changes.Keys) onRemoved(name);
         }
 

@@ -75,7 +75,7 @@ public sealed class FewCopiesTests
     public async Task What_only_others_hold_lives_and_ends_as_if_it_were_here()
     {
         await using var open = await OpenCache.StartAsync(4, Two);
-        var (cache, keys) = (open[0], KeysElsewhere(open.Cluster[0]).Take(5).ToArray());
+        var (cache, keys) = (open[0], OpenCache.KeysElsewhere(open.Cluster[0]).Take(5).ToArray());
         var big = new byte[CacheEntry.MostBytes];
         new Random(1).NextBytes(big);
         var read = new ArrayBufferWriter<byte>();
@@ -125,8 +125,9 @@ public sealed class FewCopiesTests
     public async Task Where_nobody_answers_a_read_fails_and_no_write_does()
     {
         await using var cluster = await SessionCluster.StartOnNetworkAsync(4, Two + "akka.sessions.lookup.timeout = 1 s");
+        await OpenCache.WaitForHoldersAsync(cluster);
         using var cache = On(cluster[0]);
-        var key = KeysElsewhere(cluster[0]).First();
+        var key = OpenCache.KeysElsewhere(cluster[0]).First();
         await cache.SetStringAsync(key, "green");
         Assert.Equal("green", cache.GetString(key));
         await Eventually.HoldsAsync("it is only elsewhere", () => OpenCache.CopiesOf(cluster, key) == 2);
@@ -157,8 +158,9 @@ public sealed class FewCopiesTests
     public async Task What_a_node_gets_that_hung_replaces_nothing_newer()
     {
         await using var cluster = await SessionCluster.StartOnNetworkAsync(4, Two);
+        await OpenCache.WaitForHoldersAsync(cluster);
         ReplicatedCache[] caches = [.. cluster.Running.Select(On)];
-        var key = KeysElsewhere(cluster[0]).First(key => !Holds(cluster[1], key));
+        var key = OpenCache.KeysElsewhere(cluster[0]).First(key => !OpenCache.Holds(cluster[1], key));
 
         cluster.Network.Hold(2);
         await caches[0].SetStringAsync(key, "old");
@@ -174,10 +176,4 @@ public sealed class FewCopiesTests
 
     private static ReplicatedCache On(ClusterNode node) =>
         new((SessionManager)node.Manager, TimeProvider.System, NullLoggerFactory.Instance);
-
-    private static IEnumerable<string> KeysElsewhere(ClusterNode node) =>
-        Enumerable.Range(0, 1000).Select(at => $"key {at}").Where(key => !Holds(node, key));
-
-    private static bool Holds(ClusterNode node, string key) =>
-        node.Sessions.Shared.MemberState.Placement.Holds(node.Id, CacheKey.IdOf(CacheKey.Of(key).Partition));
 }

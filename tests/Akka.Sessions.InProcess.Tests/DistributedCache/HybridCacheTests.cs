@@ -56,6 +56,7 @@ public sealed class HybridCacheTests
     public async Task With_few_copies_all_nodes_hear_of_it_soon()
     {
         await using var cluster = await SessionCluster.StartAsync(4, "akka.sessions.copies = 2");
+        await OpenCache.WaitForHoldersAsync(cluster);
         await using var prices = new Prices(cluster);
 
         for (var turn = 0; turn < 4; turn++)
@@ -70,6 +71,29 @@ public sealed class HybridCacheTests
                 await prices.AreAsync(null);
             }
         }
+    }
+
+    // HybridCache takes the moment at which it is told for the time of the removal. If a node were told later, it would ignore the new value.
+    [Fact]
+    public async Task With_few_copies_the_removal_of_a_tag_waits_for_a_slow_node_that_does_not_hold_the_tag()
+    {
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(3, "akka.sessions.copies = 2");
+        await OpenCache.WaitForHoldersAsync(cluster);
+        await using var remover = On(cluster[0]);
+        await using var slow = On(cluster[2]);
+        var (there, here) = (remover.GetRequiredService<HybridCache>(), slow.GetRequiredService<HybridCache>());
+        var key = OpenCache.KeysElsewhere(cluster[2]).First();
+        var tag = Enumerable.Range(0, 1000).Select(at => $"tag {at}").First(tag => !OpenCache.Holds(cluster[2], $"__MSFT_HCT__{tag}"));
+        await there.SetAsync(key, "old", tags: [tag]);
+        Assert.Equal("old", await ReadAsync());
+
+        cluster.Network.Slow(2, TimeSpan.FromMilliseconds(200));
+        await there.RemoveByTagAsync(tag);
+        await there.SetAsync(key, "new", tags: [tag]);
+
+        Assert.Equal("new", await ReadAsync());
+
+        ValueTask<string> ReadAsync() => here.GetOrCreateAsync(key, _ => new ValueTask<string>("computed"), tags: [tag]);
     }
 
     // Otherwise every restart would cost the application all that its nodes have computed.

@@ -22,12 +22,22 @@ internal sealed class OpenCache : IAsyncDisposable
     {
         var clock = new ShiftedTime();
         var cluster = await SessionCluster.StartAsync(nodes, hocon, clock, beside);
-        // A node counts as a holder when its note has arrived, and that may be after it is ready.
-        await Eventually.HoldsAsync("all nodes name the same holders", () => cluster.Running.All(node =>
-            node.Sessions.Shared.MemberState is { HasAllCopies: true, Placement: var placement }
-            && cluster.Running.All(other => Enumerable.Range(0, Buckets.Count).Any(bucket => placement.Holds(other.Id, bucket)))));
+        await WaitForHoldersAsync(cluster);
         return new(cluster, clock);
     }
+
+    /// <summary>A node counts as a holder when its note has arrived, and that may be after it is ready.</summary>
+    public static Task WaitForHoldersAsync(SessionCluster cluster) =>
+        Eventually.HoldsAsync("all nodes name the same holders", () => cluster.Running.All(node =>
+            node.Sessions.Shared.MemberState is { HasAllCopies: true, Placement: var placement }
+            && cluster.Running.All(other => Enumerable.Range(0, Buckets.Count).Any(bucket => placement.Holds(other.Id, bucket)))));
+
+    /// <summary>Returns keys whose entries only other nodes hold.</summary>
+    public static IEnumerable<string> KeysElsewhere(ClusterNode node) =>
+        Enumerable.Range(0, 1000).Select(at => $"key {at}").Where(key => !Holds(node, key));
+
+    public static bool Holds(ClusterNode node, string key) =>
+        node.Sessions.Shared.MemberState.Placement.Holds(node.Id, CacheKey.IdOf(CacheKey.Of(key).Partition));
 
     /// <summary>Bytes of the entries that a node has.</summary>
     public long BytesOn(int node) => Enumerable.Range(0, CacheKey.Partitions).Sum(partition =>

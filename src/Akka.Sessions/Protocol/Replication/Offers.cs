@@ -38,7 +38,7 @@ internal sealed class Offers(MemberId self, int batchSize, IOffersPort port)
             if (offer.Commit is { } asked)
             {
                 asked.Session = offer.Pieces[^1].Id;
-                asked.IsForAll = asked.Level is CommitLevel.All && Array.Exists(offer.Pieces, static piece => piece.State.IsEnded);
+                asked.IsForAll |= asked.Level is CommitLevel.All && Array.Exists(offer.Pieces, static piece => piece.State.IsEnded);
             }
 
             var number = Number(offer);
