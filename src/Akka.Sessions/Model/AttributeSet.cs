@@ -123,27 +123,37 @@ internal sealed class AttributeSet : IEquatable<AttributeSet>
         return removed;
     }
 
-    /// <summary>Returns those that were written or removed later than in <paramref name="former"/>.</summary>
-    public AttributeSet NewerThan(AttributeSet former) => Of(Enumerable.Range(0, Count)
-        .Where(i => CellAt(i).Stamp.CompareTo(former.StampOf(_names[i])) > 0)
-        .Select(i => (_names[i], CellAt(i))));
-
-    /// <summary>
-    /// Returns the attributes that turn <paramref name="former"/> into this set when they are merged into it. Returns null if the names
-    /// differ, or if a merge can't do that.
-    /// </summary>
-    public AttributeSet? ChangesSince(AttributeSet former)
+    /// <summary>Returns the attributes that were written or removed later than in <paramref name="former"/>.</summary>
+    /// <param name="former">The set to compare with.</param>
+    /// <param name="isWholeDifference">True if merging the result into <paramref name="former"/> gives this set.</param>
+    public AttributeSet NewerThan(AttributeSet former, out bool isWholeDifference)
     {
-        if (!ReferenceEquals(_names, former._names) && !_names.AsSpan().SequenceEqual(former._names)) return null;
-        List<(string, AttributeCell)> changed = [];
+        List<(string, AttributeCell)> newer = [];
+        var (there, covered) = (0, 0);
         for (var at = 0; at < Count; at++)
         {
-            if (_cells.IsSameAt(at, former._cells, Count)) continue;
-            if (CellAt(at).Stamp.CompareTo(former.CellAt(at).Stamp) <= 0) return null;
-            changed.Add((_names[at], CellAt(at)));
+            while (there < former.Count && string.CompareOrdinal(former._names[there], _names[at]) < 0) there++;
+            if (there == former.Count || !string.Equals(former._names[there], _names[at], StringComparison.Ordinal))
+            {
+                newer.Add((_names[at], CellAt(at)));
+                continue;
+            }
+
+            if (_cells.Shares(at, former._cells, there) || CellAt(at).Equals(former.CellAt(there)))
+            {
+                covered++;
+            }
+            else if (CellAt(at).Stamp.CompareTo(former.CellAt(there).Stamp) > 0)
+            {
+                newer.Add((_names[at], CellAt(at)));
+                covered++;
+            }
+
+            there++;
         }
 
-        return Of(changed);
+        isWholeDifference = covered == former.Count;
+        return Of(newer);
     }
 
     public AttributeSet ForgetRemoved(Stamp upTo)

@@ -169,7 +169,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
     {
         var after = handle.State;
         if (before.IsEmpty || after.IsEnded || !surroundings.Handles.Buckets.IsWhole(Buckets.Of(handle.Id))) return;
-        var news = after.Attributes.NewerThan(before.Attributes);
+        var news = after.Attributes.NewerThan(before.Attributes, out _);
         if (news.Count == 0 && after.Properties == before.Properties) return;
         Port.Offer(new([new(handle.Id, SessionState.Of(news, after.Created, properties: after.Properties))], Commit: null));
     }

@@ -69,7 +69,8 @@ internal sealed class SessionRecords(
     {
         var state = session.State;
         if (!SessionHandle.IsLive(before) || state.IsEnded || _unconfirmed.Contains(session.Id)) return false;
-        if (state.Attributes.ChangesSince(before.Attributes) is not { } attributes) return false;
+        var attributes = state.Attributes.NewerThan(before.Attributes, out var isWholeDifference);
+        if (!isWholeDifference) return false;
         var created = state.Created == before.Created ? null : state.Created;
         var properties = state.Properties == before.Properties ? null : state.Properties;
         var change = SessionState.Of(attributes, created, session.LastAccessed, properties, seen: state.HighestStamp);

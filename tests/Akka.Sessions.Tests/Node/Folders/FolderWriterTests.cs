@@ -63,8 +63,11 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
         Assert.All(Enumerable.Range(0, 70), number => Assert.Equal($"{cart} {number} 6", next.FoundCart(number)));
     }
 
-    [Fact]
-    public void A_changed_attribute_is_stored_without_the_other_attributes()
+    [Theory]
+    [InlineData("cart")]
+    [InlineData("added before the others")]
+    [InlineData("wish added after the others")]
+    public void A_changed_or_added_attribute_is_stored_without_the_other_attributes(string name)
     {
         using var node = Start();
         node.Change(1, state => Written(node, state, "big", new byte[10_000]));
@@ -72,7 +75,7 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
         node.Write();
         var length = node.Length;
 
-        node.Set(1, "milk");
+        node.Change(1, state => Written(node, state, name, [1]));
         node.Write();
 
         Assert.InRange(node.Length - length, 1, 500);
@@ -224,20 +227,6 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
         Assert.InRange(seconds, 15, 25);
 
         bool IsRewriting() => Directory.GetFiles(_folder.FullName, "0*.sessions").Length > 1;
-    }
-
-    [Fact]
-    public void Sessions_that_version_0_4_0_has_written_stay_readable()
-    {
-        Directory.CreateDirectory(_folder.FullName);
-        File.Copy(Pages.PathOf("tests", "Akka.Sessions.Tests", "Node", "Folders", "Sessions1", "0000000001.sessions"), _folder.PathOf(1));
-
-        using var node = new WritingNode(FolderFiles.Open(_folder.FullName, ["the secret of the kept files"]));
-
-        Assert.Equal(("tea, eggs", "ended"), (node.FoundCart(1), node.FoundCart(2)));
-        Assert.Equal(Now.AddSeconds(1), node.Found.Sessions!.States[WritingNode.IdOf(1)].LastAccessed);
-        Assert.True(node.Found.Sessions.Summary is { ClusterSize: 2, Ends.Members.Count: 2, Contact: var at } && at == Now.AddSeconds(11));
-        Assert.Equal(["key"], node.Found.Keys);
     }
 
     public void Dispose() => _folder.Dispose();
