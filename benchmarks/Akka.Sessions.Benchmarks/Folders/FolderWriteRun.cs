@@ -6,8 +6,8 @@ namespace Akka.Sessions.Benchmarks.Folders;
 
 /// <summary>
 /// Two nodes with folders take turns with two nodes without. A folder stores only the last value of each round. So the writes
-/// go to a few sessions, which is the best case, and then each to another session, which is the worst case. Last, the same is
-/// measured while the files are rewritten.
+/// go to a few sessions, which is the best case, and then each to another session, which is the worst case. The same is
+/// measured while the files are rewritten, and with writes that add an attribute.
 /// </summary>
 internal static class FolderWriteRun
 {
@@ -16,13 +16,17 @@ internal static class FolderWriteRun
     private const int Rounds = 12;
     private const int TurnsInRewrite = 3;
     private const string UsualRate = "2000";
+    private const string Replace = "/write";
+    private const string Add = "/add";
 
     private static readonly TimeSpan TurnTime = TimeSpan.FromSeconds(3);
 
     // The changes of a turn reach the folder within a second.
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1.1);
 
-    private static readonly (int InUse, string Rate)[] Cases = [(Sessions, Load.Full), (Sessions, UsualRate), (Load.Browsers, UsualRate)];
+    // Adding comes last, because it makes the sessions bigger.
+    private static readonly (int InUse, string Rate, string Path)[] Cases =
+        [(Sessions, Load.Full, Replace), (Sessions, UsualRate, Replace), (Load.Browsers, UsualRate, Replace), (Sessions, UsualRate, Add)];
 
     internal static async Task PrintAsync(TextWriter output, CancellationToken cancellationToken)
     {
@@ -36,7 +40,7 @@ internal static class FolderWriteRun
             + $"sessions of {ServerApplication.Attributes} attributes of {Bytes} bytes. CPU time is the mean of {Rounds} turns, on both "
             + "nodes. p99 is the median of the turns, with the middle half of the ratios.");
         await output.WriteLineAsync($"{"",-30}{"CPU",22}{"p99",22}");
-        foreach (var (inUse, rate) in Cases)
+        foreach (var (inUse, rate, path) in Cases)
         {
             using var plainLoad = await Load.OpenAsync(rate, plainNodes.Port, cancellationToken);
             using var folderLoad = await Load.OpenAsync(rate, folderNodes.Port, cancellationToken);
@@ -45,13 +49,14 @@ internal static class FolderWriteRun
             // The first round is for warming up.
             while (folder.Count <= Rounds)
             {
-                plain.Add(await TakeTurnAsync(plainNodes, plainLoad, cancellationToken));
-                folder.Add(await TakeTurnAsync(folderNodes, folderLoad, cancellationToken));
+                plain.Add(await TakeTurnAsync(plainNodes, plainLoad, path, cancellationToken));
+                folder.Add(await TakeTurnAsync(folderNodes, folderLoad, path, cancellationToken));
                 await FillWhileAsync(() => folders.IsRewriting, folderLoad, cancellationToken);
             }
 
-            Print(output, $"{inUse} in use, {(rate is Load.Full ? "full load" : $"{rate}/s")}", plain[1..], folder[1..]);
-            if ((inUse, rate) is not (Sessions, UsualRate)) continue;
+            var title = $"{inUse} in use, {(rate is Load.Full ? "full load" : $"{rate}/s")}{(path is Add ? ", adding" : "")}";
+            Print(output, title, plain[1..], folder[1..]);
+            if ((inUse, rate, path) is not (Sessions, UsualRate, Replace)) continue;
             (plain, folder) =
                 await TakeTurnsInRewritesAsync((plainNodes, plainLoad), (folderNodes, folderLoad), folders, cancellationToken);
             Print(output, "  while files are rewritten", plain, folder);
@@ -67,9 +72,9 @@ internal static class FolderWriteRun
         {
             await FillWhileAsync(() => !folders.IsRewriting, with.Load, cancellationToken);
             for (var left = TurnsInRewrite; left > 0 && folders.IsRewriting; left--)
-                folder.Add(await TakeTurnAsync(with.Nodes, with.Load, cancellationToken));
+                folder.Add(await TakeTurnAsync(with.Nodes, with.Load, Replace, cancellationToken));
             await FillWhileAsync(() => folders.IsRewriting, with.Load, cancellationToken);
-            while (plain.Count < folder.Count) plain.Add(await TakeTurnAsync(without.Nodes, without.Load, cancellationToken));
+            while (plain.Count < folder.Count) plain.Add(await TakeTurnAsync(without.Nodes, without.Load, Replace, cancellationToken));
         }
 
         return (plain, folder);
@@ -85,10 +90,10 @@ internal static class FolderWriteRun
     }
 
     // A turn includes the writing of its changes, so that this doesn't disturb the next turn.
-    private static async Task<Turn> TakeTurnAsync(Servers nodes, Load load, CancellationToken cancellationToken)
+    private static async Task<Turn> TakeTurnAsync(Servers nodes, Load load, string path, CancellationToken cancellationToken)
     {
         var cpu = nodes.ProcessorTime();
-        var times = await load.RunAsync("/write", TurnTime, cancellationToken);
+        var times = await load.RunAsync(path, TurnTime, cancellationToken);
         await Task.Delay(Rest, cancellationToken);
         return new((nodes.ProcessorTime() - cpu).TotalMicroseconds, times.Length, times[(int)(times.Length * 0.99)]);
     }

@@ -143,6 +143,7 @@ internal static class ServerApplication
         }));
         app.MapGet("/read", context => AnswerAsync(context, session => session.TryGetValue(names[^1], out _)));
         app.MapGet("/write", context => AnswerAsync(context, session => session.Set(names[^1], NewValue())));
+        app.MapGet("/add", context => AnswerAsync(context, session => session.Set($"attribute{session.Keys.Count()}", NewValue())));
         app.MapGet("/write-all", context => AnswerAsync(context, session =>
         {
             foreach (var name in names) session.Set(name, NewValue());
