@@ -72,7 +72,11 @@ internal sealed class CachePartitions(SessionManager manager, TimeProvider clock
             changes.Values.Sum(value => value?.LongLength ?? 0));
 
     private async Task<bool> WriteAsync(
-        SessionNode? node, int partition, IReadOnlyDictionary<string, byte[]?> changes, WaitFor awaited, CancellationToken cancellationToken)
+        SessionNode? node,
+        int partition,
+        IReadOnlyDictionary<string, byte[]?> changes,
+        WaitFor awaited,
+        CancellationToken cancellationToken)
     {
         try
         {

@@ -73,7 +73,7 @@ public sealed class HybridCacheTests
         }
     }
 
-    // HybridCache takes the moment at which it is told for the time of the removal. If a node were told later, it would ignore the new value.
+    // HybridCache takes the moment at which it is told for the time of the removal. A node that is told late ignores the new value.
     [Fact]
     public async Task With_few_copies_the_removal_of_a_tag_waits_for_a_slow_node_that_does_not_hold_the_tag()
     {
