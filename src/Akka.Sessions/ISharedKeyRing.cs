@@ -10,9 +10,9 @@ public interface ISharedKeyRing
     const int MostCharacters = 16 * 1024;
 
     /// <summary>
-    /// Gets all keys. It waits until this node has joined its cluster, for 20 seconds at most. If there is no key yet, the result is
-    /// empty at once on the oldest node, which then makes the first key. The other nodes wait for that key, for 20 seconds at most. Both
-    /// times count from the first call that had to wait.
+    /// Gets all keys, and asks a majority of the nodes for them. A node without keys waits until it has joined its cluster, for 20 seconds
+    /// at most. If there is no key yet, the result is empty at once on the oldest node, which then makes the first key. The other nodes
+    /// wait for that key, for 20 seconds at most. Both times count from the first call that had to wait.
     /// </summary>
     /// <exception cref="InvalidOperationException">The host has not started.</exception>
     /// <exception cref="TimeoutException">This node has no keys, and didn't join its cluster in time.</exception>

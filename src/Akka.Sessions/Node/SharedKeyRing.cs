@@ -38,9 +38,10 @@ internal sealed class SharedKeyRing : ISharedKeyRing
 
     public async ValueTask<SharedKeys> ReadAsync(CancellationToken cancellationToken = default)
     {
-        // Another node may have added one a moment ago.
-        if (!Known.IsEmpty) await AskAsync(Node, cancellationToken).ConfigureAwait(false);
-        return await KnownAsync(cancellationToken).ConfigureAwait(false);
+        if (await KnownAsync(cancellationToken).ConfigureAwait(false) is { Keys.Count: 0 } none) return none;
+        // Another node may have added a key a moment ago, and a node that joins gets the keys of each member separately.
+        await AskAsync(Node, SharedData.Majority, cancellationToken).ConfigureAwait(false);
+        return new(Known, IsCertain: true);
     }
 
     /// <summary>Gets the keys from memory. It waits only while there are none.</summary>
@@ -76,7 +77,8 @@ internal sealed class SharedKeyRing : ISharedKeyRing
         {
             var (node, standing) = (Node, Node.Shared.MemberState);
             var isLate = HasWaited(standing.IsUp, clock);
-            var isAnswered = await AskAsync(node).ConfigureAwait(false);
+            // Other members may have sent the keys before this one is up.
+            var isAnswered = await AskAsync(node, standing.IsUp ? standing.View.Majority : 1).ConfigureAwait(false);
             var makesFirst = isAnswered && standing is { IsUp: true, IsOldest: true };
             if (!Known.IsEmpty || makesFirst) return new(Known, IsCertain: true);
             if (isLate && standing.IsUp) return new([], IsCertain: false);
@@ -94,11 +96,10 @@ internal sealed class SharedKeyRing : ISharedKeyRing
         return clock.GetElapsedTime(wait.Since) >= JoinTimeout;
     }
 
-    // Other members may have sent the keys before this one is up. If no majority answers, the keys that are here have to do.
-    private async Task<bool> AskAsync(SessionNode node, CancellationToken cancellationToken = default)
+    // If too few members answer, the keys that are here have to do.
+    private async Task<bool> AskAsync(SessionNode node, int members, CancellationToken cancellationToken = default)
     {
         if (node.IsStopped) return false;
-        var members = node.Shared.MemberState is { IsUp: true } standing ? standing.View.Majority : 1;
         var found = await node.Keys.ReadAsync(members, cancellationToken).ConfigureAwait(false);
         Learn(node, found ?? await node.Keys.ReadAsync(cancellationToken: cancellationToken).ConfigureAwait(false));
         return found is not null;

@@ -21,9 +21,16 @@ internal sealed class SharedData<T>(ActorSystem system, IKey<T> key, T empty)
     /// <summary>
     /// Reads the value from so many members, this one included, and merges what they have. Returns null if fewer answered.
     /// </summary>
+    /// <param name="members">How many; <see cref="SharedData.Majority"/> for more than half.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
     public async Task<T?> ReadAsync(int members = 1, CancellationToken cancellationToken = default)
     {
-        IReadConsistency from = members > 1 ? new ReadFrom(members, Timeout) : ReadLocal.Instance;
+        IReadConsistency from = members switch
+        {
+            SharedData.Majority => new ReadMajority(Timeout),
+            > 1 => new ReadFrom(members, Timeout),
+            _ => ReadLocal.Instance,
+        };
         return await AskAsync(Dsl.Get(key, from), cancellationToken).ConfigureAwait(false) switch
         {
             GetSuccess found => found.Get(key),
@@ -84,4 +91,7 @@ internal static class SharedData
 {
     /// <summary>All members, however many there are.</summary>
     public const int All = int.MaxValue;
+
+    /// <summary>More than half of the members that the replicator knows. That also works on a node that is not up yet.</summary>
+    public const int Majority = -1;
 }
