@@ -1,12 +1,15 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 
 namespace Akka.Sessions.InProcess.Tests.Cluster;
 
 /// <summary>A cache beside the cluster, which can be down, hang, and lose what it has.</summary>
 internal sealed class SharedCache : ISessionCache
 {
-    private readonly ConcurrentDictionary<string, byte[]> _entries = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, TimeSpan?> _lifetimes = new(StringComparer.Ordinal);
+
+    // Immutable, because a server is copied and replaced in one step. No node sees half of that.
+    private ImmutableDictionary<string, byte[]> _entries = [];
     private int _hanging;
 
     public bool IsDown { get; set; }
@@ -39,14 +42,10 @@ internal sealed class SharedCache : ISessionCache
     public TimeSpan? LifetimeOf(SessionId id) => _lifetimes[BackupEntry.KeyOf(id)];
 
     /// <summary>What it has now, for <see cref="Restore"/>.</summary>
-    public IReadOnlyDictionary<string, byte[]> Copy() => _entries.ToDictionary(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, byte[]> Copy() => _entries;
 
     /// <summary>It begins anew with what was there at some time: nothing, or what a copy had received that was behind.</summary>
-    public void Restore(IReadOnlyDictionary<string, byte[]> entries)
-    {
-        _entries.Clear();
-        foreach (var (key, content) in entries) _entries[key] = content;
-    }
+    public void Restore(IReadOnlyDictionary<string, byte[]> entries) => Volatile.Write(ref _entries, entries.ToImmutableDictionary());
 
     public async ValueTask<byte[]?> GetAsync(string key, CancellationToken cancellationToken)
     {
@@ -59,13 +58,13 @@ internal sealed class SharedCache : ISessionCache
         await AnswerAsync(cancellationToken);
         if (Refused.Any(id => key == BackupEntry.KeyOf(id))) throw new IOException("Too big.");
         _lifetimes[key] = lifetime;
-        _entries[key] = content;
+        ImmutableInterlocked.Update(ref _entries, entries => entries.SetItem(key, content));
     }
 
     public async ValueTask RemoveAsync(string key, CancellationToken cancellationToken)
     {
         await AnswerAsync(cancellationToken);
-        _entries.TryRemove(key, out _);
+        ImmutableInterlocked.TryRemove(ref _entries, key, out _);
     }
 
     private async Task AnswerAsync(CancellationToken cancellationToken)
