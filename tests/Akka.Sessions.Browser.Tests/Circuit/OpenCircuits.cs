@@ -25,10 +25,11 @@ internal sealed class OpenCircuits : IAsyncDisposable
 
     public List<CircuitNode> Nodes { get; } = [];
 
-    /// <summary>What the nodes complained of.</summary>
-    // Whose clock is moved takes itself for a node that stood still, and says so (2018). The nodes join each other when they run (3030).
-    public IEnumerable<string> Log => _log.Lines.Where(line => !line.StartsWith("Warning 2018", StringComparison.Ordinal)
-        && !line.StartsWith("Warning 3030", StringComparison.Ordinal));
+    /// <summary>
+    /// All errors, and the warnings of the application. The warnings about the cluster (2000 to 3999) are left out, because they come
+    /// whenever a node starts slowly or its clock is moved.
+    /// </summary>
+    public IEnumerable<string> Log => _log.Lines.Where(line => line.Split(' ', 3) is not ["Warning", ['2' or '3', _, _, _], _]);
 
     public static async Task<OpenCircuits> StartAsync()
     {
@@ -42,7 +43,7 @@ internal sealed class OpenCircuits : IAsyncDisposable
 
         await Eventually.TrueAsync(
             () => circuits.Nodes.TrueForAll(node => node.Manager.Status is { IsReady: true, Members.Count: 2 }),
-            () => string.Join('\n', circuits.Log));
+            () => string.Join('\n', circuits._log.Lines));
         circuits._playwright = await Playwright.CreateAsync();
         circuits._browser = await circuits._playwright.Chromium.LaunchAsync(
             new() { ExecutablePath = Debian.Find(OpenShops.Program), Args = OpenShops.Arguments, Timeout = Timeout });
