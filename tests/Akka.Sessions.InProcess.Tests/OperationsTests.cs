@@ -141,6 +141,7 @@ public sealed class OperationsTests
     {
         await using var cluster = await SessionCluster.StartAsync(2);
         var id = await CreateAsync(cluster[0], "ann");
+        await Eventually.HoldsAsync("the figures of the other node", () => cluster[0].Manager.Statistics.Peers.Count == 1);
         await using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
         var factory = services.GetRequiredService<IMeterFactory>();
         var meter = new SessionMeter(factory, () => cluster[0].Sessions.Shared);
