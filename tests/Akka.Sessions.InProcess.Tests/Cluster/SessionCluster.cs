@@ -7,13 +7,23 @@ namespace Akka.Sessions.InProcess.Tests.Cluster;
 internal sealed class SessionCluster : IAsyncDisposable
 {
     /// <summary>
-    /// The smaller side of a cut ends. Nodes that are lost together may be noticed a second apart: if one of them were removed first, the other and the
-    /// last node would be two halves of a cluster, and the last one might stay.
+    /// Nodes that are lost together are removed together. Otherwise, the second of them and the last node would be two halves of a
+    /// cluster, and the last node might stay. The usual failure detector can notice such nodes many seconds apart on a busy machine,
+    /// because it adapts to the earlier heartbeats of each.
     /// </summary>
-    public const string KeepMajority = """
+    public const string RemoveTogether = """
+        akka.cluster {
+          failure-detector.implementation-class = "Akka.Remote.DeadlineFailureDetector, Akka.Remote"
+          split-brain-resolver { stable-after = 3 s, down-all-when-unstable = off }
+        }
+
+        """;
+
+    /// <summary>The smaller side of a cut ends.</summary>
+    public const string KeepMajority = RemoveTogether + """
         akka.cluster {
           downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster"
-          split-brain-resolver { active-strategy = keep-majority, stable-after = 3 s, down-all-when-unstable = off }
+          split-brain-resolver.active-strategy = keep-majority
         }
 
         """;
@@ -158,20 +168,17 @@ internal sealed class SessionCluster : IAsyncDisposable
 
     public async Task AllReadyAsync()
     {
-        try
-        {
-            await Eventually.HoldsAsync(
-                "every node ready with all members in its view, whose commits count all others",
-                () => Running.All(
-                    node => node.IsReady && node.Manager.Status is { Unreachable.Count: 0 } status
-                        && status.Members.Count == Running.Count() && node.Sessions.Shared.Counted == Running.Count() - 1));
-            _isFounded |= Running.Any();
-        }
-        catch (TimeoutException e)
-        {
-            throw new TimeoutException($"{e.Message}{Environment.NewLine}{this}", e);
-        }
+        await HoldsAsync(
+            "every node ready with all members in its view, whose commits count all others",
+            () => Running.All(
+                node => node.IsReady && node.Manager.Status is { Unreachable.Count: 0 } status
+                    && status.Members.Count == Running.Count() && node.Sessions.Shared.Counted == Running.Count() - 1));
+        _isFounded |= Running.Any();
     }
+
+    /// <summary>Waits for a condition. If it never holds, the message has the status and the log of each node.</summary>
+    public Task HoldsAsync(string what, Func<bool> condition) =>
+        Eventually.HoldsAsync(() => $"{what}{Environment.NewLine}{this}", () => ValueTask.FromResult(condition()));
 
     /// <summary>Returns the status and the last log lines of each node, for the message of a failed test.</summary>
     public override string ToString() => string.Join(Environment.NewLine, Running.Select(Describe));
@@ -194,7 +201,7 @@ internal sealed class SessionCluster : IAsyncDisposable
         here.All(one => there.All(other => this[one].Manager.Status.Unreachable.Contains(this[other].Id)));
 
     private static string Describe(ClusterNode node) =>
-        string.Join(Environment.NewLine, node.Log.Lines.TakeLast(60).Prepend($"{node.Id}: {node.Manager.Status}"));
+        string.Join(Environment.NewLine, node.Log.Lines.Distinct(StringComparer.Ordinal).TakeLast(60).Prepend($"{node.Id}: {node.Manager.Status}"));
 
     /// <summary>All nodes as seed nodes, of which that one is the first.</summary>
     public string SeedsFrom(int first) => SeedsOf([.. Enumerable.Range(first, Size).Select(index => index % Size)]);

@@ -137,7 +137,7 @@ public sealed class HybridCacheTests
         await cluster.PartitionAsync([0], [1, 2]);
         await prices[1].RemoveByTagAsync("prices");
         Assert.Equal("9", await prices.ReadAsync(0));
-        if (isDowned) await Eventually.HoldsAsync("another life", () => cluster[0].Id != former);
+        if (isDowned) await cluster.HoldsAsync("another life", () => cluster[0].Id != former);
         await cluster.HealAsync();
 
         await prices.AreAsync(null);

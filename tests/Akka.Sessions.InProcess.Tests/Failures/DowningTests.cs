@@ -11,12 +11,8 @@ public sealed class DowningTests
         akka.cluster { downing-provider-class = "Akka.Cluster.AutoDowning, Akka.Cluster", auto-down-unreachable-after = 1 s }
         """;
 
-    // It waits for three seconds as SessionCluster.KeepMajority does, and for the same reason.
-    private const string ByNumber = """
-        akka.cluster {
-          downing-provider-class = "Akka.Sessions.Hosting.DowningByNumber, Akka.Sessions"
-          split-brain-resolver { stable-after = 3 s, down-all-when-unstable = off }
-        }
+    private const string ByNumber = SessionCluster.RemoveTogether + """
+        akka.cluster.downing-provider-class = "Akka.Sessions.Hosting.DowningByNumber, Akka.Sessions"
         """;
 
     [Fact]

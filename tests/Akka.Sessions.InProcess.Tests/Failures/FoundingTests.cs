@@ -15,7 +15,7 @@ public sealed class FoundingTests
         var (survivor, former) = (cluster[2], cluster[2].Id);
 
         await Task.WhenAll(cluster.VanishAsync(0), cluster.VanishAsync(1));
-        await Eventually.HoldsAsync("another life", () => survivor.Id != former);
+        await cluster.HoldsAsync("another life", () => survivor.Id != former);
         cluster.Start(0, "akka.cluster.seed-node-timeout = 1 s");
         cluster.Start(1);
         await Eventually.HoldsAsync("a new node ready", () => cluster[0].IsReady || cluster[1].IsReady);

@@ -32,7 +32,7 @@ public sealed class ReturnTests
         await Eventually.HoldsAsync("two members", () => cluster[1].Manager.Status.Members.Count == 2);
         await cluster[1].SetAsync(shared, "there", "2", CommitLevel.None);
         await (await cluster[1].OpenAsync(over)).InvalidateAsync(CommitLevel.None);
-        await Eventually.HoldsAsync("another life", () => node.Id != former);
+        await cluster.HoldsAsync("another life", () => node.Id != former);
 
         Assert.True(node.Manager.Status is { IsAlive: true, IsReady: false });
         await Assert.ThrowsAsync<SessionsStoppedException>(async () => await running.CommitAsync());
@@ -60,7 +60,7 @@ public sealed class ReturnTests
         await using var cluster = await SessionCluster.StartOnNetworkAsync(3, SessionCluster.KeepMajority, returns: true);
         var (node, former) = (cluster[0], cluster[0].Id);
         cluster.Network.Partition([0], [1, 2]);
-        await Eventually.HoldsAsync("another life", () => node.Manager.Status.Self != former);
+        await cluster.HoldsAsync("another life", () => node.Manager.Status.Self != former);
         var session = node.Manager.Create();
         session.Set("cart", "tea"u8.ToArray());
 
@@ -83,7 +83,7 @@ public sealed class ReturnTests
         var left = node.Sessions.Shared.Sessions;
         await Eventually.HoldsAsync("two members", () => cluster[1].Manager.Status.Members.Count == 2);
         using (await cluster[1].Manager.AcquireAsync(id)) await cluster[1].SetAsync(id, "counter", "first, second", CommitLevel.Majority);
-        await Eventually.HoldsAsync("another life", () => node.Id != former);
+        await cluster.HoldsAsync("another life", () => node.Id != former);
         await cluster.HealAsync();
 
         Assert.Single(left.Unconfirmed.BySession(left)[id]);
@@ -168,7 +168,7 @@ public sealed class ReturnTests
         var (survivor, former) = (cluster[1 - lower], cluster[1 - lower].Id);
 
         await cluster.VanishAsync(lower);
-        await Eventually.HoldsAsync("another life", () => survivor.Id != former);
+        await cluster.HoldsAsync("another life", () => survivor.Id != former);
         cluster.Start(lower);
         await cluster.AllReadyAsync();
 
@@ -206,7 +206,7 @@ public sealed class ReturnTests
         Assert.True(node.Manager.Status is { IsAlive: true, IsReady: false });
         other.Stop();
 
-        await Eventually.HoldsAsync("another life", () => node.Id != former && node.IsReady);
+        await cluster.HoldsAsync("another life", () => node.Id != former && node.IsReady);
         Assert.True(await node.ReadAsync(id, "user") == "ann", string.Join("\n", node.Log.Lines));
     }
 
@@ -216,7 +216,7 @@ public sealed class ReturnTests
         var former = cluster[0].Id;
         cluster.Network.Partition([0], [1, 2]);
         await Eventually.HoldsAsync("two members", () => cluster[1].Manager.Status.Members.Count == 2);
-        await Eventually.HoldsAsync("another life", () => cluster[0].Id != former);
+        await cluster.HoldsAsync("another life", () => cluster[0].Id != former);
         await Eventually.HoldsAsync("alone", () =>
         {
             if (!cluster[0].IsReady) clock.Pass(TimeSpan.FromSeconds(1));

@@ -42,7 +42,7 @@ public sealed class FolderClusterTests : IDisposable
         await using var cluster = await SessionCluster.StartAsync(2, folders: _home.FullName, returns: true);
         var (before, life) = (await cluster[0].CreateAsync("cart", "tea"), cluster[1].Id);
         cluster[1].Sessions.AkkaCluster.Down(cluster[1].Sessions.AkkaCluster.SelfAddress);
-        await Eventually.HoldsAsync("another life", () => cluster[1].Id != life);
+        await cluster.HoldsAsync("another life", () => cluster[1].Id != life);
         await cluster.AllReadyAsync();
         var after = await cluster[0].CreateAsync("cart", "milk");
         await cluster.LeaveAsync(0);

@@ -37,7 +37,7 @@ public sealed class SharedKeyRingTests
         await node.Keys.AddAsync("one");
 
         Akka.Cluster.Cluster.Get(node.System).Down(Akka.Cluster.Cluster.Get(node.System).SelfAddress);
-        await Eventually.HoldsAsync("another life", () => node.Id != former);
+        await cluster.HoldsAsync("another life", () => node.Id != former);
         cluster.Start(1);
 
         Assert.Equal(["one"], (await cluster[1].Keys.ReadAsync()).Keys);

@@ -30,7 +30,7 @@ public sealed class UsualKeysTests
         var (id, former) = (await cluster[0].CreateAsync("user", "ann"), cluster[0].Id);
 
         Akka.Cluster.Cluster.Get(cluster[1].System).Down(Address.Parse(former.Address));
-        await Eventually.HoldsAsync("another life", () => cluster[0].Id != former);
+        await cluster.HoldsAsync("another life", () => cluster[0].Id != former);
         await cluster.AllReadyAsync();
 
         foreach (var member in cluster.Running) await member.SeesAsync(id, "user", "ann");
