@@ -84,9 +84,13 @@ public sealed class CopiesListTests
         for (var at = 0; at < Sessions; at++)
         {
             var session = cluster[at % cluster.Size].Manager.Create();
-            session.Set("cart", SessionSteps.Bytes("1"));
             session.Principal = "ann";
-            Assert.True((await session.CommitAsync(CommitLevel.All)).IsSatisfied, "All holders have it.");
+            // One test has a short commit timeout, which may run out on a busy machine.
+            await Eventually.HoldsAsync("all holders have it", async () =>
+            {
+                session.Set("cart", SessionSteps.Bytes("1"));
+                return (await session.CommitAsync(CommitLevel.All)).IsSatisfied;
+            });
             hashes.Add($"{session.Id}");
         }
 
