@@ -13,7 +13,7 @@ internal sealed class SessionCluster : IAsyncDisposable
     /// </summary>
     public const string RemoveTogether = """
         akka.cluster {
-          failure-detector.implementation-class = "Akka.Remote.DeadlineFailureDetector, Akka.Remote"
+          failure-detector { implementation-class = "Akka.Remote.DeadlineFailureDetector, Akka.Remote", acceptable-heartbeat-pause = 8 s }
           split-brain-resolver { stable-after = 3 s, down-all-when-unstable = off }
         }
 

@@ -52,7 +52,8 @@ public sealed class SomeNodesTests
             Assert.True(change.IsSatisfied);
             foreach (var node in cluster.Running)
             {
-                Assert.Equal(SessionEndReason.Moved, (await node.Manager.FindAsync(old, [change.Token!.Value])).EndReason);
+                var found = await node.Manager.FindAsync(old, [change.Token!.Value]);
+                if (found.EndReason != SessionEndReason.Moved) Assert.Fail($"{node.Id} has found {found}.\n{cluster}");
                 Assert.Equal("ann", await node.ReadAsync(session.Id, "user"));
             }
 
