@@ -129,17 +129,15 @@ internal sealed class AttributeSet : IEquatable<AttributeSet>
     public AttributeSet NewerThan(AttributeSet former, out bool isWholeDifference)
     {
         List<(string, AttributeCell)> newer = [];
-        var (there, covered) = (0, 0);
+        var (covered, hasSameNames) = (0, ReferenceEquals(_names, former._names));
         for (var at = 0; at < Count; at++)
         {
-            while (there < former.Count && string.CompareOrdinal(former._names[there], _names[at]) < 0) there++;
-            if (there == former.Count || !string.Equals(former._names[there], _names[at], StringComparison.Ordinal))
+            var there = hasSameNames ? at : former.IndexOf(_names[at]);
+            if (there < 0)
             {
                 newer.Add((_names[at], CellAt(at)));
-                continue;
             }
-
-            if (_cells.Shares(at, former._cells, there) || CellAt(at).Equals(former.CellAt(there)))
+            else if (_cells.Shares(at, former._cells, there) || CellAt(at).Equals(former.CellAt(there)))
             {
                 covered++;
             }
@@ -148,8 +146,6 @@ internal sealed class AttributeSet : IEquatable<AttributeSet>
                 newer.Add((_names[at], CellAt(at)));
                 covered++;
             }
-
-            there++;
         }
 
         isWholeDifference = covered == former.Count;

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace Akka.Sessions.Sessions;
 
 /// <summary>The sessions whose state is not in the backup cache or the folder yet. Any thread marks them, and one takes them.</summary>
@@ -8,8 +6,9 @@ internal sealed class ChangedSessions
     /// <summary>So many changes are written in a few milliseconds, which requests don't notice.</summary>
     public const int Many = 1000;
 
-    private readonly ConcurrentDictionary<SessionHandle, SessionState> _marked = new();
-    private int _sinceTaken;
+    // Not a concurrent dictionary, because emptying one visits every bucket that it has ever needed.
+    private readonly Lock _lock = new();
+    private Dictionary<SessionHandle, SessionState> _marked = [];
 
     /// <summary>Called when <see cref="Many"/> sessions were marked since they were last taken, on the thread that marks.</summary>
     public Action? ManyMarked { get; set; }
@@ -24,7 +23,9 @@ internal sealed class ChangedSessions
     /// <param name="before">Its state before the change.</param>
     public void Mark(SessionHandle session, SessionState before)
     {
-        if (_marked.TryAdd(session, before) && Interlocked.Increment(ref _sinceTaken) == Many) ManyMarked?.Invoke();
+        bool areMany;
+        lock (_lock) areMany = _marked.TryAdd(session, before) && _marked.Count == Many;
+        if (areMany) ManyMarked?.Invoke();
     }
 
     /// <summary>For any other thread, which may see a state whose change is not marked yet.</summary>
@@ -33,12 +34,12 @@ internal sealed class ChangedSessions
     /// <summary>Returns the marked sessions, each with its state before the first of its changes.</summary>
     public Dictionary<SessionHandle, SessionState> Take()
     {
-        var taken = new Dictionary<SessionHandle, SessionState>(Interlocked.Exchange(ref _sinceTaken, 0));
-        foreach (var (session, _) in _marked)
+        lock (_lock)
         {
-            if (_marked.TryRemove(session, out var before)) taken.TryAdd(session, before);
+            var taken = _marked;
+            // There is room for as many again, but not so much that the entries go to the large object heap.
+            _marked = new(Math.Min(taken.Count, 2 * Many));
+            return taken;
         }
-
-        return taken;
     }
 }

@@ -23,9 +23,17 @@ internal sealed class SessionRecords(
         _unconfirmed = sessions.Unconfirmed.BySession(sessions);
         (var postponed, _postponed) = (_postponed, []);
         foreach (var session in postponed) Append(session, mayPostpone: false);
-        foreach (var session in order(changed.Keys).Where(IsKept))
+        // A short loop of its own first, in which the processor can fetch several sessions from memory at once.
+        var kept = new List<(SessionHandle Session, SessionState? Before)>(changed.Count);
+        foreach (var session in order(changed.Keys))
         {
-            if (!isCopied || !TryAppendChange(session, changed[session])) Append(session);
+            var before = changed[session];
+            if (IsKept(session)) kept.Add((session, isCopied && SessionHandle.IsLive(before) && !session.State.IsEnded ? before : null));
+        }
+
+        foreach (var (session, before) in kept)
+        {
+            if (before is null || !TryAppendChange(session, before)) Append(session);
         }
     }
 
@@ -68,7 +76,7 @@ internal sealed class SessionRecords(
     private bool TryAppendChange(SessionHandle session, SessionState before)
     {
         var state = session.State;
-        if (!SessionHandle.IsLive(before) || state.IsEnded || _unconfirmed.Contains(session.Id)) return false;
+        if (state.IsEnded || _unconfirmed.Contains(session.Id)) return false;
         var attributes = state.Attributes.NewerThan(before.Attributes, out var isWholeDifference);
         if (!isWholeDifference) return false;
         var created = state.Created == before.Created ? null : state.Created;
