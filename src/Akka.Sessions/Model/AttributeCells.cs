@@ -33,10 +33,6 @@ internal readonly struct AttributeCells
         return new(together.AsMemory(start, end - start));
     }
 
-    /// <summary>Whether both use one array for these cells. Then the cells are equal, and need not be read.</summary>
-    public bool Shares(int at, AttributeCells other, int otherAt) =>
-        _cells is byte[][] own && other._cells is byte[][] others && own[at] == others[otherAt];
-
     /// <summary>Returns the same cells with one replaced.</summary>
     public AttributeCells With(int at, AttributeCell cell, int count)
     {

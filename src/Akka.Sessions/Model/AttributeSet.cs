@@ -123,34 +123,10 @@ internal sealed class AttributeSet : IEquatable<AttributeSet>
         return removed;
     }
 
-    /// <summary>Returns the attributes that were written or removed later than in <paramref name="former"/>.</summary>
-    /// <param name="former">The set to compare with.</param>
-    /// <param name="isWholeDifference">True if merging the result into <paramref name="former"/> gives this set.</param>
-    public AttributeSet NewerThan(AttributeSet former, out bool isWholeDifference)
-    {
-        List<(string, AttributeCell)> newer = [];
-        var (covered, hasSameNames) = (0, ReferenceEquals(_names, former._names));
-        for (var at = 0; at < Count; at++)
-        {
-            var there = hasSameNames ? at : former.IndexOf(_names[at]);
-            if (there < 0)
-            {
-                newer.Add((_names[at], CellAt(at)));
-            }
-            else if (_cells.Shares(at, former._cells, there) || CellAt(at).Equals(former.CellAt(there)))
-            {
-                covered++;
-            }
-            else if (CellAt(at).Stamp.CompareTo(former.CellAt(there).Stamp) > 0)
-            {
-                newer.Add((_names[at], CellAt(at)));
-                covered++;
-            }
-        }
-
-        isWholeDifference = covered == former.Count;
-        return Of(newer);
-    }
+    /// <summary>Returns those that were written or removed later than in <paramref name="former"/>.</summary>
+    public AttributeSet NewerThan(AttributeSet former) => Of(Enumerable.Range(0, Count)
+        .Where(i => CellAt(i).Stamp.CompareTo(former.StampOf(_names[i])) > 0)
+        .Select(i => (_names[i], CellAt(i))));
 
     public AttributeSet ForgetRemoved(Stamp upTo)
     {

@@ -1,14 +1,17 @@
+using System.Runtime.InteropServices;
+
 namespace Akka.Sessions.Sessions;
 
 /// <summary>The sessions whose state is not in the backup cache or the folder yet. Any thread marks them, and one takes them.</summary>
-internal sealed class ChangedSessions
+/// <param name="keepsChanges">The taker can store a change without the rest of its session. A folder can, a backup cache can't.</param>
+internal sealed class ChangedSessions(bool keepsChanges = false)
 {
     /// <summary>So many changes are written in a few milliseconds, which requests don't notice.</summary>
     public const int Many = 1000;
 
     // Not a concurrent dictionary, because emptying one visits every bucket that it has ever needed.
     private readonly Lock _lock = new();
-    private Dictionary<SessionHandle, SessionState> _marked = [];
+    private Dictionary<SessionHandle, SessionState?> _marked = [];
 
     /// <summary>Called when <see cref="Many"/> sessions were marked since they were last taken, on the thread that marks.</summary>
     public Action? ManyMarked { get; set; }
@@ -18,21 +21,18 @@ internal sealed class ChangedSessions
     /// </summary>
     public bool AreWritten { get; set; }
 
-    /// <summary>Only the session's writer calls this, after publishing the change. The state is read when the session is taken.</summary>
+    /// <summary>Only the session's writer calls this, after publishing the change.</summary>
     /// <param name="session">The session.</param>
     /// <param name="before">Its state before the change.</param>
-    public void Mark(SessionHandle session, SessionState before)
-    {
-        bool areMany;
-        lock (_lock) areMany = _marked.TryAdd(session, before) && _marked.Count == Many;
-        if (areMany) ManyMarked?.Invoke();
-    }
+    /// <param name="change">What was merged into that state.</param>
+    public void Mark(SessionHandle session, SessionState before, SessionState change) =>
+        Mark(session, keepsChanges && SessionHandle.IsLive(before) && !change.IsEnded ? change : null);
 
-    /// <summary>For any other thread, which may see a state whose change is not marked yet.</summary>
-    public void MarkWhole(SessionHandle session) => Mark(session, SessionState.Empty);
+    /// <summary>May be called on any thread. The state is read when the session is taken.</summary>
+    public void MarkWhole(SessionHandle session) => Mark(session, change: null);
 
-    /// <summary>Returns the marked sessions, each with its state before the first of its changes.</summary>
-    public Dictionary<SessionHandle, SessionState> Take()
+    /// <summary>Returns the marked sessions, each with all its changes in one. That is null if the whole session must be stored.</summary>
+    public Dictionary<SessionHandle, SessionState?> Take()
     {
         lock (_lock)
         {
@@ -41,5 +41,18 @@ internal sealed class ChangedSessions
             _marked = new(Math.Min(taken.Count, 2 * Many));
             return taken;
         }
+    }
+
+    private void Mark(SessionHandle session, SessionState? change)
+    {
+        bool areMany;
+        lock (_lock)
+        {
+            ref var marked = ref CollectionsMarshal.GetValueRefOrAddDefault(_marked, session, out var wasMarked);
+            marked = !wasMarked ? change : marked is null || change is null ? null : SessionState.Merge(marked, change);
+            areMany = !wasMarked && _marked.Count == Many;
+        }
+
+        if (areMany) ManyMarked?.Invoke();
     }
 }

@@ -105,7 +105,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
         Publish(changed.Old.State);
         Tell(before, written.State, isHere: true);
         Tell(written.State, changed.Old.State, isHere: true);
-        surroundings.Handles.Changes?.Mark(handle, before);
+        surroundings.Handles.Changes?.MarkWhole(handle);
         TellOfUse();
         bothIds.Signal();
     }
@@ -131,7 +131,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
             if (!ReferenceEquals(before, handle.State) && surroundings.Handles.Changes is { } changes
                 && (!changes.AreWritten || !request.IsHeldElsewhere || !before.IsEmpty))
             {
-                changes.Mark(handle, before);
+                changes.Mark(handle, before, request.Piece.State);
             }
 
             RemoveAgain(request);
@@ -169,7 +169,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
     {
         var after = handle.State;
         if (before.IsEmpty || after.IsEnded || !surroundings.Handles.Buckets.IsWhole(Buckets.Of(handle.Id))) return;
-        var news = after.Attributes.NewerThan(before.Attributes, out _);
+        var news = after.Attributes.NewerThan(before.Attributes);
         if (news.Count == 0 && after.Properties == before.Properties) return;
         Port.Offer(new([new(handle.Id, SessionState.Of(news, after.Created, properties: after.Properties))], Commit: null));
     }
@@ -230,7 +230,7 @@ internal readonly struct SessionProtocol(SessionHandle handle, SessionContext su
         var piece = new SessionPiece(handle.Id, write.Delta) { IsLeased = leased is not null };
         handle.NoteAccess(piece, surroundings.Clock.GetUptime());
         Publish(write.State);
-        surroundings.Handles.Changes?.Mark(handle, before);
+        surroundings.Handles.Changes?.Mark(handle, before, write.Delta);
         Tell(before, write.State, isHere: true);
         Port.Offer(OfferOf([piece], commit, leased));
     }

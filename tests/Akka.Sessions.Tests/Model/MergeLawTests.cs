@@ -53,20 +53,6 @@ public sealed class MergeLawTests
     public void A_merge_holds_the_highest_stamp_of_both_unless_the_session_ended() => Law.Holds(Pieces.Contents.Two(), p =>
         SessionState.Merge(p.Item1, p.Item2).HighestStamp == Stamp.Max(p.Item1.HighestStamp, p.Item2.HighestStamp));
 
-    [Fact]
-    public void The_newer_attributes_are_those_with_a_later_stamp() => Law.Holds(Pieces.Attributes.Two(), p =>
-    {
-        var (now, former) = p;
-        var later = Enumerable.Range(0, now.Count).Where(at => now.CellAt(at).Stamp.CompareTo(former.StampOf(now.NameAt(at))) > 0);
-        return now.NewerThan(former, out _).Equals(AttributeSet.Of(later.Select(at => (now.NameAt(at), now.CellAt(at)))));
-    });
-
-    [Fact]
-    public void The_newer_attributes_are_the_whole_difference_only_if_merging_them_gives_the_set() => Law.Holds(
-        Pieces.Attributes.Two(),
-        p => Array.TrueForAll([p.Item1, AttributeSet.Merge(p.Item1, p.Item2)], now =>
-            AttributeSet.Merge(p.Item2, now.NewerThan(p.Item2, out var isWholeDifference)).Equals(now) == isWholeDifference));
-
     private static bool IsJoin<T>((T A, T B, T C) e, Func<T, T, T> merge) =>
         Equals(merge(e.A, e.B), merge(e.B, e.A))
         && Equals(merge(merge(e.A, e.B), e.C), merge(e.A, merge(e.B, e.C)))

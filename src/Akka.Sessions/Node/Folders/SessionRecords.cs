@@ -23,17 +23,12 @@ internal sealed class SessionRecords(
         _unconfirmed = sessions.Unconfirmed.BySession(sessions);
         (var postponed, _postponed) = (_postponed, []);
         foreach (var session in postponed) Append(session, mayPostpone: false);
-        // A short loop of its own first, in which the processor can fetch several sessions from memory at once.
-        var kept = new List<(SessionHandle Session, SessionState? Before)>(changed.Count);
-        foreach (var session in order(changed.Keys))
+        foreach (var session in order(changed.Keys).Where(IsKept))
         {
-            var before = changed[session];
-            if (IsKept(session)) kept.Add((session, isCopied && SessionHandle.IsLive(before) && !session.State.IsEnded ? before : null));
-        }
-
-        foreach (var (session, before) in kept)
-        {
-            if (before is null || !TryAppendChange(session, before)) Append(session);
+            // A write that is set back must replace what the files have, and a merge would not do that.
+            if (isCopied && changed[session] is { } change && !_unconfirmed.Contains(session.Id))
+                files.Append(RecordKind.Changes, Encode(new(session.Id, change)));
+            else Append(session);
         }
     }
 
@@ -71,20 +66,6 @@ internal sealed class SessionRecords(
     private static byte[] Encode(SessionPiece piece) => PieceParts.Fits(piece)
         ? PieceCodec.Write(piece, PieceCodec.NoAuthor)
         : [.. PieceParts.Of(piece).SelectMany(part => PieceCodec.Write(part, PieceCodec.NoAuthor))];
-
-    // A write that is set back must replace what the files have, and a merge would not do that.
-    private bool TryAppendChange(SessionHandle session, SessionState before)
-    {
-        var state = session.State;
-        if (state.IsEnded || _unconfirmed.Contains(session.Id)) return false;
-        var attributes = state.Attributes.NewerThan(before.Attributes, out var isWholeDifference);
-        if (!isWholeDifference) return false;
-        var created = state.Created == before.Created ? null : state.Created;
-        var properties = state.Properties == before.Properties ? null : state.Properties;
-        var change = SessionState.Of(attributes, created, session.LastAccessed, properties, seen: state.HighestStamp);
-        files.Append(RecordKind.Changes, Encode(new(session.Id, change)));
-        return true;
-    }
 
     private void Append(SessionHandle session, bool mayPostpone = true, int hops = 0)
     {

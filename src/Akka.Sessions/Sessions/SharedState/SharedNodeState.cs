@@ -28,7 +28,7 @@ internal sealed class SharedNodeState(MemberId self)
         set
         {
             // The folder gets a copy of everything that was here before.
-            if (value.IsWhole && HasFolder) Sessions.Changes ??= new();
+            if (value.IsWhole && HasFolder) Sessions.Changes ??= new(keepsChanges: true);
             Volatile.Write(ref _memberState, value);
             if (value.IsWhole) _whole.TrySetResult();
             MemberStateChanged(value);

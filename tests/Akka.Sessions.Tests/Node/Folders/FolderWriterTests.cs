@@ -182,7 +182,7 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
         {
             node.Set(1, "tea");
             node.Write();
-            node.Change(1, state => state.MoveTo(WritingNode.IdOf(2), Now, A.Incarnation).Old.State);
+            node.Change(1, state => state.MoveTo(WritingNode.IdOf(2), Now, A.Incarnation).Old);
             node.Write();
         }
 
@@ -231,11 +231,11 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private static SessionState Written(WritingNode node, SessionState state, string name, byte[]? value)
+    private static SessionWrite Written(WritingNode node, SessionState state, string name, byte[]? value)
     {
         var now = node.Clock.GetUtcNow();
         var changes = new SessionChanges { Created = now, Accessed = now, Attributes = new Dictionary<string, byte[]?> { [name] = value } };
-        return state.Write(value is null ? changes with { Principal = name } : changes, now, A.Incarnation).State;
+        return state.Write(value is null ? changes with { Principal = name } : changes, now, A.Incarnation);
     }
 
     private WritingNode Start(long roundBytes = 1024 * 1024) => new(_folder.Open(), roundBytes: roundBytes);

@@ -67,16 +67,17 @@ internal sealed class WritingNode : IRecordLog, ILogger, IDisposable
             Attributes = new Dictionary<string, byte[]?> { ["cart"] = Encoding.UTF8.GetBytes(cart) },
         },
         Clock.GetUtcNow(),
-        A.Incarnation).State);
+        A.Incarnation));
 
-    public void End(int number) => Change(number, state => state.Invalidate(Clock.GetUtcNow(), A.Incarnation).State);
+    public void End(int number) => Change(number, state => state.Invalidate(Clock.GetUtcNow(), A.Incarnation));
 
-    public SessionHandle Change(int number, Func<SessionState, SessionState> change)
+    public SessionHandle Change(int number, Func<SessionState, SessionWrite> change)
     {
         if (!Shared.Sessions.TryGet(IdOf(number), out var handle)) Shared.Sessions.Add(handle = new(IdOf(number)));
         var before = handle.State;
-        handle.Publish(change(before), Shared.Sessions.Digests, isHeard: false);
-        Shared.Sessions.Changes!.Mark(handle, before);
+        var write = change(before);
+        handle.Publish(write.State, Shared.Sessions.Digests, isHeard: false);
+        Shared.Sessions.Changes!.Mark(handle, before, write.Delta);
         return handle;
     }
 
