@@ -201,7 +201,8 @@ internal sealed class SessionCluster : IAsyncDisposable
         here.All(one => there.All(other => this[one].Manager.Status.Unreachable.Contains(this[other].Id)));
 
     private static string Describe(ClusterNode node) =>
-        string.Join(Environment.NewLine, node.Log.Lines.Distinct(StringComparer.Ordinal).TakeLast(60).Prepend($"{node.Id}: {node.Manager.Status}"));
+        string.Join(
+            Environment.NewLine, node.Log.Lines.Distinct(StringComparer.Ordinal).TakeLast(60).Prepend($"{node.Id}: {node.Manager.Status}"));
 
     /// <summary>All nodes as seed nodes, of which that one is the first.</summary>
     public string SeedsFrom(int first) => SeedsOf([.. Enumerable.Range(first, Size).Select(index => index % Size)]);

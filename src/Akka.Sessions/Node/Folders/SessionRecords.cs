@@ -28,7 +28,8 @@ internal sealed class SessionRecords(
             // A write that is set back must replace what the files have, and a merge would not do that.
             if (isCopied && changed[session] is { } change && !_unconfirmed.Contains(session.Id))
                 files.Append(RecordKind.Changes, Encode(new(session.Id, change)));
-            else Append(session);
+            else
+                Append(session);
         }
     }
 

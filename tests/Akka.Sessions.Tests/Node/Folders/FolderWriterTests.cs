@@ -82,6 +82,22 @@ public sealed class FolderWriterTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public void An_access_on_another_node_is_stored_although_it_has_no_stamp()
+    {
+        var access = SessionState.AccessedAt(Now.AddMinutes(3));
+        using (var node = Start())
+        {
+            node.Set(1, "tea");
+            node.Write();
+            node.Change(1, state => new(SessionState.Merge(state, access), access));
+            node.Write();
+        }
+
+        using var next = Start();
+        Assert.Equal(("tea", access.LastAccessed), (next.FoundCart(1), next.Found.Sessions!.States[WritingNode.IdOf(1)].LastAccessed));
+    }
+
+    [Fact]
     public void Many_changed_sessions_begin_a_round_early_and_many_changes_of_one_session_do_not()
     {
         using var node = Start();
