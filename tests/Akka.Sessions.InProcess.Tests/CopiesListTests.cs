@@ -59,7 +59,7 @@ public sealed class CopiesListTests
     [Fact]
     public async Task Without_the_holders_of_some_sessions_the_list_says_that_it_is_incomplete()
     {
-        await using var cluster = await SessionCluster.StartAsync(4, TwoCopies + "\nakka.sessions.commit-timeout = 1 s");
+        await using var cluster = await SessionCluster.StartAsync(4, TwoCopies + "\nakka.sessions.commit-timeout = 20 s");
         await FillAsync(cluster);
         await cluster.VanishAsync(2);
         await cluster.VanishAsync(3);
@@ -84,13 +84,9 @@ public sealed class CopiesListTests
         for (var at = 0; at < Sessions; at++)
         {
             var session = cluster[at % cluster.Size].Manager.Create();
+            session.Set("cart", SessionSteps.Bytes("1"));
             session.Principal = "ann";
-            // One test has a short commit timeout, which may run out on a busy machine.
-            await Eventually.HoldsAsync("all holders have it", async () =>
-            {
-                session.Set("cart", SessionSteps.Bytes("1"));
-                return (await session.CommitAsync(CommitLevel.All)).IsSatisfied;
-            });
+            Assert.True((await session.CommitAsync(CommitLevel.All)).IsSatisfied, "All holders have it.");
             hashes.Add($"{session.Id}");
         }
 

@@ -79,7 +79,7 @@ public sealed class RepairTests
         await Eventually.HoldsAsync(
             "the deaf node has skipped what is no longer kept", () => cluster[1].Log.Says("Found the missing changes"));
         Assert.Equal(SessionEndReason.Invalidated, await cluster[1].EndOfAsync(ended));
-        Assert.True(cluster[1].Log.SaysAlwaysReady);
+        Assert.DoesNotContain(cluster[1].Log.Lines, line => line.Contains("Ready: False", StringComparison.Ordinal));
         Assert.Single(cluster[1].Log.Lines, line => line.Contains("All sessions are here", StringComparison.Ordinal));
 
         // Its cursor is where it should be: what comes is repaired and acknowledged as ever.

@@ -29,7 +29,6 @@ internal sealed class CircuitNode : WebApplicationFactory<App>
         (_clock, _keys, _log) = (clock, keys, log);
         // Not UseKestrel(0): that sets the address when the program may have started the server already.
         UseKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        StartServer();
     }
 
     public ActorSystem System { get; } = ActorSystem.Create("circuit", Hocon);

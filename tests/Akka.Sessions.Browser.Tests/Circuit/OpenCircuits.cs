@@ -25,11 +25,9 @@ internal sealed class OpenCircuits : IAsyncDisposable
 
     public List<CircuitNode> Nodes { get; } = [];
 
-    /// <summary>
-    /// All errors, and the warnings of the application. The warnings about the cluster (2000 to 3999) are left out, because they come
-    /// whenever a node starts slowly or its clock is moved.
-    /// </summary>
-    public IEnumerable<string> Log => _log.Lines.Where(line => line.Split(' ', 3) is not ["Warning", ['2' or '3', _, _, _], _]);
+    /// <summary>What the nodes complained of.</summary>
+    // Whose clock is moved takes itself for a node that stood still, and says so (2018).
+    public IEnumerable<string> Log => _log.Lines.Where(line => !line.StartsWith("Warning 2018", StringComparison.Ordinal));
 
     public static async Task<OpenCircuits> StartAsync()
     {
@@ -41,9 +39,13 @@ internal sealed class OpenCircuits : IAsyncDisposable
             Akka.Cluster.Cluster.Get(node.System).Join(Akka.Cluster.Cluster.Get(circuits.Nodes[0].System).SelfAddress);
         }
 
+        // The servers start afterwards, because a node warns (2203) if it has to wait for its cluster.
+        await Eventually.TrueAsync(() => circuits.Nodes.TrueForAll(
+            node => Akka.Cluster.Cluster.Get(node.System).SelfMember.Status is Akka.Cluster.MemberStatus.Up));
+        foreach (var node in circuits.Nodes) node.StartServer();
         await Eventually.TrueAsync(
             () => circuits.Nodes.TrueForAll(node => node.Manager.Status is { IsReady: true, Members.Count: 2 }),
-            () => string.Join('\n', circuits._log.Lines));
+            () => string.Join('\n', circuits.Log));
         circuits._playwright = await Playwright.CreateAsync();
         circuits._browser = await circuits._playwright.Chromium.LaunchAsync(
             new() { ExecutablePath = Debian.Find(OpenShops.Program), Args = OpenShops.Arguments, Timeout = Timeout });

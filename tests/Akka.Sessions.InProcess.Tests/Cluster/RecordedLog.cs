@@ -11,10 +11,7 @@ internal sealed class RecordedLog : ILoggerProvider
 
     public IReadOnlyCollection<string> Lines => _lines;
 
-    /// <summary>Whether the node stayed ready, except after a busy machine had made it stand still (2018).</summary>
-    public bool SaysAlwaysReady => CountOf("Ready: False") <= CountOf("[2018]");
-
-    public bool Says(string part) => CountOf(part) > 0;
+    public bool Says(string part) => _lines.Any(line => line.Contains(part, StringComparison.Ordinal));
 
     /// <summary>Whoever logs such a line from now on does this before going on.</summary>
     public void When(string part, Action then) => _watched.Enqueue((part, then));
@@ -24,8 +21,6 @@ internal sealed class RecordedLog : ILoggerProvider
     public void Dispose()
     {
     }
-
-    private int CountOf(string part) => _lines.Count(line => line.Contains(part, StringComparison.Ordinal));
 
     private void Add(string line)
     {

@@ -74,8 +74,8 @@ public sealed class JoinTests
         var late = cluster.Start(2);
         await Eventually.HoldsAsync("the late node ready", () => late.IsReady);
 
-        Assert.True(cluster[0].Log.SaysAlwaysReady);
-        Assert.True(cluster[1].Log.SaysAlwaysReady);
+        Assert.False(cluster[0].Log.Says("Ready: False"));
+        Assert.False(cluster[1].Log.Says("Ready: False"));
     }
 
     [Fact]
