@@ -87,7 +87,7 @@ internal sealed class ClusterMembers(UniqueAddress self, string role)
 
     private ViewMember? InView(Member member) =>
         StandingOf(member) is { } standing
-            ? new(IdOf(member.UniqueAddress), standing, IsReachable(member.UniqueAddress))
+            ? new(IdOf(member.UniqueAddress), standing, IsReachable(member.UniqueAddress)) { IsDown = _down.Contains(member.UniqueAddress) }
             : null;
 
     private MemberPhase? StandingOf(Member member) => member.Status switch

@@ -31,7 +31,7 @@ internal sealed class Isolation
     /// <summary>Another member has answered, so it still knows this one.</summary>
     public void OnAnswer() => _hasStoodStill = false;
 
-    /// <param name="others">The number of other members that had all sessions.</param>
+    /// <param name="others">The number of other members that had all sessions, and are not down.</param>
     /// <param name="isHeard">Whether any of them answers.</param>
     /// <param name="now">The current time.</param>
     public bool IsCutOff(int others, bool isHeard, DateTimeOffset now)

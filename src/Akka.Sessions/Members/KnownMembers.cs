@@ -58,9 +58,13 @@ internal sealed class KnownMembers : IHolders
     public string? RouteTo(ViewMember member) => member.IsReachable && !IsDrained(member.Id) ? _notes.Of(member.Id)?.Route : null;
 
     /// <summary>Whether this member is linked with all others, and not cut off from them.</summary>
-    /// <param name="holders">How many others have all sessions.</param>
-    public bool IsLinked(int holders) =>
-        _links.IsLinkedWithAll(View, IsUp, holders, isAnyHeard: View.Others.Any(member => _handshakes.IsHeard(member.Id)));
+    /// <param name="holders">The other members that have all sessions.</param>
+    public bool IsLinked(IReadOnlyList<MemberId> holders)
+    {
+        // The silence of a member that is down has a known cause, so it is no sign of a cut.
+        var expected = View.Others.Count(member => !member.IsDown && holders.Contains(member.Id));
+        return _links.IsLinkedWithAll(View, IsUp, expected, isAnyHeard: View.Others.Any(member => _handshakes.IsHeard(member.Id)));
+    }
 
     /// <summary>Returns the members that were met since the last call.</summary>
     public IReadOnlyList<MemberId> TakeMet() => _handshakes.TakeMet();

@@ -35,7 +35,7 @@ public sealed class ClusterMembersTests
         var other = own.State.Members.Single(member => member.UniqueAddress != own.SelfUniqueAddress).Copy(MemberStatus.Down);
 
         members.On(new ClusterEvent.MemberDowned(other));
-        Assert.Contains(new ViewMember(cluster[0].Id, IsReachable: false), members.Now.Members);
+        Assert.Contains(new ViewMember(cluster[0].Id, IsReachable: false) { IsDown = true }, members.Now.Members);
 
         members.On(new ClusterEvent.MemberRemoved(other.Copy(MemberStatus.Removed), MemberStatus.Down));
         Assert.Equal([new(cluster[1].Id)], members.Now.Members);

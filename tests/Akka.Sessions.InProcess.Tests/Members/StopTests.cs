@@ -1,4 +1,3 @@
-using Akka.Cluster;
 using Akka.Sessions.InProcess.Tests.Cluster;
 
 namespace Akka.Sessions.InProcess.Tests.Members;
@@ -85,15 +84,17 @@ public sealed class StopTests
     [Fact]
     public async Task A_node_that_stops_before_a_loss_is_noticed_downs_itself_and_no_other_node()
     {
-        await using var cluster = await SessionCluster.StartOnNetworkAsync(3);
-        var (third, stopped) = (Akka.Cluster.Cluster.Get(cluster[2].System), cluster[1].Id);
+        const string NeverNotice = "akka.cluster.failure-detector.acceptable-heartbeat-pause = 1h";
+        await using var cluster = await SessionCluster.StartOnNetworkAsync(3, NeverNotice);
+        var (third, stopped) = (cluster[2].Sessions.Shared, cluster[1].Id);
         await cluster.VanishAsync(0);
 
         await cluster.LeaveAsync(1, timeout: TimeSpan.FromSeconds(3));
 
-        await Eventually.HoldsAsync("a member down", () => third.State.Members.Any(member => member.Status is MemberStatus.Down));
-        var down = Assert.Single(third.State.Members, member => member.Status is MemberStatus.Down);
-        Assert.Equal(stopped, ClusterMembers.IdOf(down.UniqueAddress));
+        await cluster.HoldsAsync(
+            "a member down, and no other one reachable",
+            () => third.MemberState.View is { ReachableOthers: [] } view && view.Others.Any(member => member.IsDown));
+        Assert.Equal(stopped, Assert.Single(third.MemberState.View.Members, member => member.IsDown).Id);
         Assert.True(cluster[2].IsReady);
     }
 }

@@ -86,6 +86,20 @@ public sealed class AskedMembersTests
     }
 
     [Fact]
+    public void The_survivor_of_three_stays_ready_if_one_of_the_other_two_is_down()
+    {
+        See(B, C);
+
+        _a.Tell(new MembersChanged([new(A), new(B), Unreachable(C) with { IsDown = true }], IsMember: true));
+        _a.Tell(new ConnectionLost(B));
+        _a.Tell(new ConnectionLost(C));
+        _a.Tick(Moment);
+
+        Assert.Empty(Reachable);
+        Assert.True(IsLinked);
+    }
+
+    [Fact]
     public void A_member_that_stood_still_is_not_ready_until_another_answers()
     {
         See(B);

@@ -34,6 +34,9 @@ internal enum MemberPhase
 internal readonly record struct ViewMember(
     MemberId Id, MemberPhase Phase = MemberPhase.Up, bool IsReachable = true, bool IsRefused = false)
 {
+    /// <summary>The cluster has decided to remove it, so it never answers again. It is unreachable, too.</summary>
+    public bool IsDown { get; init; }
+
     /// <summary>Whether commit levels count it.</summary>
     public bool CountsInLevels => !IsRefused && Phase != MemberPhase.Joining;
 
