@@ -4,11 +4,9 @@ namespace Akka.Sessions.Members;
 /// Decides whether this member is probably cut off from the cluster. It is when it has lost several others at once, or when it stood still:
 /// the others may have removed it meanwhile. Its sessions may be old, so load balancers should not choose it.
 /// </summary>
-internal sealed class Isolation
+/// <param name="standstill">If two ticks are this far apart, this member stood still.</param>
+internal sealed class Isolation(TimeSpan standstill)
 {
-    // The others tolerate shorter pauses: this is Akka.NET's acceptable-heartbeat-pause.
-    private static readonly TimeSpan Standstill = TimeSpan.FromSeconds(3);
-
     // By then the cluster has removed one side. If it has not, it won't, and all sides go on.
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(1);
 
@@ -23,7 +21,7 @@ internal sealed class Isolation
     {
         var passed = _lastTick is { } last ? now.Since(last) : TimeSpan.Zero;
         _lastTick = now;
-        if (passed < Standstill || !hasCompany) return null;
+        if (passed < standstill || !hasCompany) return null;
         _hasStoodStill = true;
         return passed;
     }

@@ -29,6 +29,9 @@ internal sealed record ManagerContext(
     /// <summary>This member's proposal for <see cref="SharedNodeState.IdSecret"/>. An older proposal sorts before a newer one.</summary>
     public string? IdSecret { get; init; }
 
+    /// <summary>How long this node may stand still before the failure detectors of the other nodes doubt it.</summary>
+    public TimeSpan AcceptablePause { get; init; } = TimeSpan.FromSeconds(3);
+
     /// <summary>The current time, for waiting: it never goes back.</summary>
     public DateTimeOffset Now => _steady.Now;
 

@@ -117,6 +117,7 @@ internal sealed class SessionNode
         var surroundings = new ManagerContext(self, protocolVersion, settings, shared, clock, log, RandomNumber, seedNodes)
         {
             Shown = keys?.Shown ?? [],
+            AcceptablePause = system.Settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause"),
             IdSecret = $"{clock.GetUtcNow().UtcTicks:x16}{SessionId.New(SessionId.MaxBits).Value}",
         };
         var node = new SessionNode(system, surroundings, events, StartManager(system, surroundings));

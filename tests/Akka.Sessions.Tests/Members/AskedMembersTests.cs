@@ -7,7 +7,7 @@ public sealed class AskedMembersTests
 {
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(200);
 
-    private readonly ManagerInMemory _a = new();
+    private ManagerInMemory _a = new();
 
     private IEnumerable<MemberId> Reachable => _a.Shared.MemberState.View.ReachableOthers.Select(member => member.Id);
 
@@ -111,6 +111,20 @@ public sealed class AskedMembersTests
 
         Answer(B);
         Assert.True(IsLinked);
+    }
+
+    [Fact]
+    public void The_time_between_two_announcements_is_no_standstill()
+    {
+        _a = new(SettingsTests.Read("replication.announce-interval = 5 s"));
+        See(B);
+        _a.Tick();
+
+        _a.Tick(TimeSpan.FromSeconds(7));
+        Assert.True(IsLinked);
+
+        _a.Tick(TimeSpan.FromSeconds(8));
+        Assert.False(IsLinked);
     }
 
     [Fact]
