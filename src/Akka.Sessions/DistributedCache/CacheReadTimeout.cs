@@ -27,7 +27,7 @@ internal sealed class CacheReadTimeout(TimeProvider clock)
         if (_first is not { } first || first.Node != node) _first = first = new(node, began);
         return node is null
             ? (ToStart - clock.GetElapsedTime(first.Began), "The distributed cache starts with the host: it cannot be read before.")
-            : (SessionFinder.ToJoin - clock.GetElapsedTime(first.Began), NotJoined);
+            : (SessionFinder.JoinTimeoutOf(node) - clock.GetElapsedTime(first.Began), NotJoined);
     }
 
     private sealed record Wait(SessionNode? Node, long Began);

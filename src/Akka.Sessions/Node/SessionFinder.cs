@@ -3,8 +3,11 @@ namespace Akka.Sessions.Node;
 /// <summary>Finds a session for a request: on this node, on others, or in the cache.</summary>
 internal static class SessionFinder
 {
-    /// <summary>How long to wait for a node to join. It usually takes a few seconds.</summary>
-    public static readonly TimeSpan ToJoin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShortestJoinTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Returns how long to wait for a node to join. It usually takes a few seconds.</summary>
+    public static TimeSpan JoinTimeoutOf(SessionNode node) =>
+        node.Settings.Lookup.Limits.Timeout is var timeout && timeout > ShortestJoinTimeout ? timeout : ShortestJoinTimeout;
 
     /// <param name="node">Where to look first.</param>
     /// <param name="id">The session.</param>
@@ -63,11 +66,8 @@ internal static class SessionFinder
     private static bool IsStarting(SessionNode node) => TimeToJoin(node) > TimeSpan.Zero;
 
     // Counted from its start, so that no request waits anew.
-    private static TimeSpan TimeToJoin(SessionNode node)
-    {
-        var timeout = node.Settings.Lookup.Limits.Timeout;
-        return node.IsStopped ? TimeSpan.Zero : (timeout > ToJoin ? timeout : ToJoin) - node.Clock.GetElapsedTime(node.Shared.Began);
-    }
+    private static TimeSpan TimeToJoin(SessionNode node) =>
+        node.IsStopped ? TimeSpan.Zero : JoinTimeoutOf(node) - node.Clock.GetElapsedTime(node.Shared.Began);
 
     private static async ValueTask<SessionLookup> FindAnywhereAsync(
         SessionNode node, SessionId id, bool carriesTokens, SearchResult enough, CancellationToken cancellationToken)
@@ -75,10 +75,16 @@ internal static class SessionFinder
         if (await FindHereAsync(node, id, cancellationToken) is { } found) return found;
         // The cache is asked at the same time as the other members, so that nobody waits for one after the other.
         var kept = node.Backup is { } backup ? AskCacheAsync(node, backup, id, cancellationToken) : null;
-        var result = await SearchAsync(node, id, carriesTokens, cancellationToken);
-        return await FindHereAsync(node, id, cancellationToken, isAll: result is not SearchResult.Unanswered)
-            ?? await FindInCacheAsync(node, id, kept, cancellationToken)
-            ?? new(null, null, IsCertain: result >= enough);
+        SearchResult result;
+        do
+        {
+            result = await SearchAsync(node, id, carriesTokens, cancellationToken);
+            if (await FindHereAsync(node, id, cancellationToken, isAll: result is not SearchResult.Unanswered) is { } here) return here;
+        }
+        // This request was so slow that the node has dropped the guest again.
+        while (result is SearchResult.Found);
+
+        return await FindInCacheAsync(node, id, kept, cancellationToken) ?? new(null, null, IsCertain: result >= enough);
     }
 
     // When all nodes have just started, only the cache has the sessions. But it may still be starting itself, and this node may be too busy

@@ -1,4 +1,5 @@
 using Akka.Sessions.InProcess.Tests.Cluster;
+using Akka.Sessions.InProcess.Tests.DistributedCache;
 
 namespace Akka.Sessions.InProcess.Tests.Copies;
 
@@ -38,6 +39,23 @@ public sealed class SomeNodesTests
                 Assert.Equal($"{turn}", System.Text.Encoding.UTF8.GetString(read.Span));
             }
         }
+    }
+
+    [Fact]
+    public async Task A_request_that_stands_still_until_its_node_has_dropped_the_session_again_finds_it()
+    {
+        await using var cluster = await SessionCluster.StartAsync(3, Two);
+        await OpenCache.WaitForHoldersAsync(cluster);
+        var id = await cluster[0].CreateAsync("user", "ann");
+        var other = cluster[Enumerable.Range(0, 3).Except(await cluster.HoldersOfAsync(id)).Single()];
+        await Eventually.HoldsAsync("only on its holders", () => !other.Has(id));
+        var request = new PausedThread();
+
+        var read = request.Run(() => other.ReadAsync(id, "user"));
+        await Eventually.HoldsAsync("found, and dropped again", () => read.IsCompleted || (request.HasWork && !other.Has(id)));
+        request.Resume();
+
+        Assert.Equal("ann", await read);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ internal sealed class Visitors(SimulatedWorld world)
         void Await()
         {
             if (answer.Task is { IsCompleted: true, Result: var result })
-                then(new(Open(member, id, isAll: result is not SearchResult.Unanswered), IsCertain: result is SearchResult.Certain));
+                then(new(Open(member, id, isAll: result is not SearchResult.Unanswered), IsCertain: result >= SearchResult.Certain));
             else if (member.IsAlive) world.Time.After(Look, Await);
         }
     });

@@ -97,7 +97,7 @@ public sealed class SessionsHereTests
     {
         var answer = new TaskCompletionSource<SearchResult>();
         manager.Tell(new SearchRequest(SessionId.New(), CarriesTokens: false, answer));
-        return await answer.Task is SearchResult.Certain;
+        return await answer.Task >= SearchResult.Certain;
     }
 
     private static CommitRequest Creation(params string[] names) =>

@@ -36,8 +36,11 @@ internal enum SearchResult
     /// <summary>No member has more of the session than is here, but a removed node may come back with it.</summary>
     MayComeBack,
 
-    /// <summary>The session is here now, or it is nowhere.</summary>
+    /// <summary>No node has more of the session than is here.</summary>
     Certain,
+
+    /// <summary>The session has come from another member. As a guest, it stays here for at least <c>passivate-after</c>.</summary>
+    Found,
 }
 
 /// <summary>To the manager: the id is not here, so ask the others. A session that was found is here when the answer comes.</summary>

@@ -175,7 +175,7 @@ internal sealed class Lookups : GroupPart
         {
             // Whoever asked is about to use it, even if only a part was found.
             foreach (var (piece, _) in pieces) _held.MarkAwaited(piece.Id);
-            search.Answer(SearchResult.Certain);
+            search.Answer(Sessions.TryGet(search.Id, out var here) && !here.State.IsEmpty ? SearchResult.Found : SearchResult.Certain);
         });
         foreach (var (piece, isWhole) in pieces) _held.Merge(new MergeRequest(piece, default, countdown) { IsWhole = isWhole });
     }

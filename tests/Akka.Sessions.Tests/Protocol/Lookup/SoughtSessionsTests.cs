@@ -32,7 +32,7 @@ public sealed class SoughtSessionsTests
         _a.Tell(Batch(1, new SessionPiece(_id, Written("since"))), B);
         Answer(_id, Written("found"));
 
-        Assert.True(found is { IsCompleted: true, Result: SearchResult.Certain });
+        Assert.True(found is { IsCompleted: true, Result: SearchResult.Found });
         Assert.Equal(["found", "since"], Names);
     }
 

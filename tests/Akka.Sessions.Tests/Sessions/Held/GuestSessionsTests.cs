@@ -243,7 +243,7 @@ public sealed class GuestSessionsTests
     {
         var found = Search();
         Answer();
-        Assert.Equal(SearchResult.Certain, found.Task.Result);
+        Assert.Equal(SearchResult.Found, found.Task.Result);
     }
 
     private TaskCompletionSource<SearchResult> Search()
