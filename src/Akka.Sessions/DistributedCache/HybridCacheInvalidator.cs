@@ -66,16 +66,22 @@ internal sealed class HybridCacheInvalidator(
     /// Other nodes may have written or removed any entry, and this one has not heard of it. There may be many copies, so the caller does not wait
     /// until they are removed.
     /// </summary>
-    /// <param name="tagsRead">Completes when the present reads of tags have their answers. Before that, every removal would look new.</param>
-    public void OnMissed(Task tagsRead) => _ = Task.Run(async () =>
+    public void OnMissed(TagReads reads) => _ = Task.Run(async () =>
     {
+        var tags = new List<string>();
         foreach (var (name, copy) in _known)
         {
-            if (!TagReads.IsTag(copy.Key)) OnWritten(name);
+            if (TagReads.IsTag(copy.Key)) tags.Add(name);
+            else OnWritten(name);
         }
 
-        await tagsRead.ConfigureAwait(false);
-        await FindRemovedTagsAsync().ConfigureAwait(false);
+        // HybridCache uses nothing that was stored before it is told of a tag. So it is told only of new removals. Until a tag has been
+        // read, every removal of it would look new.
+        await reads.Answered.ConfigureAwait(false);
+        foreach (var name in tags)
+        {
+            if (_known.TryGetValue(name, out var tag) && await IsNewAsync(tag).ConfigureAwait(false)) OnWritten(name);
+        }
     });
 
     /// <summary>
@@ -100,15 +106,6 @@ internal sealed class HybridCacheInvalidator(
     {
         var memory = services!.GetRequiredService<IMemoryCache>();
         return memory is MemoryCache listed ? listed.Keys.ToHashSet().Contains : key => memory.TryGetValue(key, out _);
-    }
-
-    // HybridCache uses nothing that was stored before it is told of a tag. So it is told only of those that were removed.
-    private async Task FindRemovedTagsAsync()
-    {
-        foreach (var (name, tag) in _known)
-        {
-            if (TagReads.IsTag(tag.Key) && await IsNewAsync(tag).ConfigureAwait(false)) OnWritten(name);
-        }
     }
 
     private async Task<bool> IsNewAsync(Copy copy)

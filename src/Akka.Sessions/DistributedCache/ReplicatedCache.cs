@@ -127,7 +127,7 @@ internal sealed class ReplicatedCache : IBufferDistributedCache, IHostedService,
 
     private void OnWritten(string? name)
     {
-        if (name is null) _copies.OnMissed(_tags.Answered);
+        if (name is null) _copies.OnMissed(_tags);
         else _copies.OnWritten(name);
     }
 
