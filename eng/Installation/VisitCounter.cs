@@ -63,8 +63,6 @@ internal static class VisitCounter
     {
         var ports = FreePorts.Find(4);
         var (first, second) = (ports[2], ports[3]);
-        // The nodes claim the ports of their list themselves.
-        FreePorts.Release(ports[..2]);
         terminal.Write("appsettings.json", Shown("appsettings.json")
             .Replace("4051", $"{ports[0]}", StringComparison.Ordinal)
             .Replace("4052", $"{ports[1]}", StringComparison.Ordinal)

@@ -27,8 +27,6 @@ internal sealed class Nodes : IDisposable
     public Nodes()
     {
         _logs = [.. Enumerable.Range(0, Count).Select(node => new NodeLog(Path.Combine(Home, $"{node}.log")))];
-        // The nodes claim the ports of their list themselves.
-        FreePorts.Release(_cluster);
     }
 
     public string Home { get; } = Directory.CreateTempSubdirectory("akka-sessions-kills-").FullName;

@@ -14,8 +14,11 @@ public static class FreePorts
     private const int Lowest = 10_000;
     private const int Highest = 30_000;
 
-    // Whoever holds the UDP port owns the TCP port of the same number, listened at or not, until its process ends.
-    private static readonly ConcurrentDictionary<int, Socket> Claims = [];
+    // A process claims a TCP port by holding the UDP port that is this much higher, until it ends. The UDP port with the same number
+    // stays free, because a node reserves its place in a list with that.
+    private const int ClaimDistance = Highest - Lowest;
+
+    private static readonly ConcurrentBag<Socket> Claims = [];
 
     public static int FindOne() => Find(1)[0];
 
@@ -41,24 +44,15 @@ public static class FreePorts
         return [.. found];
     }
 
-    /// <summary>For nodes that claim a port of a list by themselves, in the same way.</summary>
-    public static void Release(IEnumerable<int> ports)
-    {
-        foreach (var port in ports)
-        {
-            if (Claims.TryRemove(port, out var claim)) claim.Dispose();
-        }
-    }
-
     private static bool IsClaimed(int port)
     {
         var claim = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ExclusiveAddressUse = true };
         using var listener = new TcpListener(IPAddress.Loopback, port);
         try
         {
-            claim.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            claim.Bind(new IPEndPoint(IPAddress.Loopback, port + ClaimDistance));
             listener.Start();
-            Claims[port] = claim;
+            Claims.Add(claim);
             return true;
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)

@@ -29,8 +29,6 @@ internal sealed class Shops(CancellationToken interrupted) : IAsyncDisposable
     public string ListWith(int? outsider)
     {
         int[] ports = outsider is { } node ? [.. _cluster[..Count], _cluster[node]] : _cluster[..Count];
-        // The nodes claim the ports of their list themselves.
-        FreePorts.Release(ports);
         return string.Join(',', ports.Select(port => $"{Host}:{port}"));
     }
 

@@ -37,7 +37,6 @@ internal sealed class OrderSite : IAsyncDisposable
     public static async Task<OrderSite> StartAsync()
     {
         var site = new OrderSite();
-        FreePorts.Release(site._clusterPorts);
         for (var at = 0; at < Count; at++) site.StartNode(at);
         site.StartBalancer();
         site._playwright = await Playwright.CreateAsync();

@@ -132,7 +132,6 @@ public sealed class HostedClusterTests
     public async Task The_list_of_nodes_counts_whether_or_not_the_application_sets_the_address()
     {
         var ports = FreePorts.Find(3);
-        FreePorts.Release(ports);
         var nodes = string.Join(", ", ports.Select(port => $"127.0.0.1:{port}"));
 
         // The first node of the list never starts.
@@ -204,7 +203,6 @@ public sealed class HostedClusterTests
     public async Task Nodes_behind_one_name_are_one_cluster()
     {
         var port = FreePorts.FindOne();
-        FreePorts.Release([port]);
         IPAddress[] addresses = [IPAddress.Parse("127.0.0.2"), IPAddress.Parse("127.0.0.3")];
         var machine = new ThisMachine("web", addresses.ToHashSet(), _ => Task.FromResult(addresses));
 
@@ -225,7 +223,6 @@ public sealed class HostedClusterTests
     public async Task Akka_Management_without_Cluster_Bootstrap_changes_nothing(bool hasList)
     {
         var port = FreePorts.FindOne();
-        FreePorts.Release([port]);
 
         using var host = await StartAsync(
             (akka, services) => akka.WithClustering().WithAkkaManagement(autoStart: false).WithSessions(services),

@@ -19,7 +19,6 @@ public sealed class HostedSecretTests
     [Fact]
     public async Task Akka_Hosting_shares_a_cluster_with_a_node_that_has_the_secret_and_keeps_its_dispatchers()
     {
-        FreePorts.Release(_ports);
         await using var hosted = await StartHostedAsync(
             S, (akka, services) => akka.WithRemoting(new RemoteOptions()).WithDistributedPubSub("").WithSessions(services));
         await using var other = await StartAsync(S, services => services.AddSessionManager(

@@ -94,8 +94,6 @@ public sealed partial class GettingStartedTests
         string[] shown = [.. Port().Matches(page).Select(match => match.Value).Distinct(StringComparer.Ordinal)];
         Assert.Equal(6, shown.Length);
         var ports = FreePorts.Find(shown.Length);
-        // The nodes claim those of their list themselves.
-        FreePorts.Release(ports);
         var free = shown.Zip(ports).ToDictionary(pair => pair.First, pair => $"{pair.Second}", StringComparer.Ordinal);
         return Port().Replace(page, match => free[match.Value]);
     }

@@ -45,8 +45,6 @@ public sealed partial class TestingTests
         string[] shown = [.. Port().Matches(text).Select(match => match.Value).Distinct(StringComparer.Ordinal)];
         if (shown.Length == 0) return text;
         var ports = FreePorts.Find(shown.Length);
-        // The nodes claim those of their list themselves.
-        FreePorts.Release(ports);
         return Port().Replace(text, match => $"{ports[Array.IndexOf(shown, match.Value)]}");
     }
 

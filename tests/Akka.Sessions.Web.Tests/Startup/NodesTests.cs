@@ -36,7 +36,6 @@ public sealed class NodesTests
     public async Task Nodes_with_the_same_list_are_one_cluster_of_their_application_and_environment()
     {
         var ports = FreePorts.Find(2);
-        FreePorts.Release(ports);
         KeyValuePair<string, string?>[] list = [new("AkkaSessions:Nodes", $"127.0.0.1:{ports[0]}, localhost:{ports[1]}")];
         await using var first = Build(list);
         await using var second = Build(list);
@@ -72,7 +71,6 @@ public sealed class NodesTests
     public async Task An_application_in_a_test_is_alone_if_others_have_all_places_in_the_list()
     {
         var ports = FreePorts.Find(2);
-        FreePorts.Release(ports);
         KeyValuePair<string, string?>[] list = [new("AkkaSessions:Nodes", $"localhost:{ports[0]}, 127.0.0.1:{ports[1]}")];
         WebApplication[] apps = [.. Enumerable.Range(0, 3).Select(_ => Build(list))];
 
@@ -91,7 +89,6 @@ public sealed class NodesTests
     public async Task Applications_in_tests_do_not_collide_though_their_HOCON_names_one_port()
     {
         var port = FreePorts.FindOne();
-        FreePorts.Release([port]);
         var hocon = $$"""
             akka.remote.dot-netty.tcp { hostname = localhost, port = {{port}} }
             akka.cluster.seed-nodes = ["akka.tcp://sessions@localhost:{{port}}"]
@@ -111,9 +108,9 @@ public sealed class NodesTests
     [Fact]
     public async Task An_application_in_a_test_keeps_out_of_the_cluster_of_another_process()
     {
-        // The first place stays reserved, as if another process had it.
         var ports = FreePorts.Find(2);
-        FreePorts.Release([ports[1]]);
+        // A node of another process would reserve the first place in this way.
+        using var reserved = new UdpClient(new IPEndPoint(IPAddress.Loopback, ports[0]));
         await using var app = Build([new("AkkaSessions:Nodes", $"127.0.0.1:{ports[0]}, 127.0.0.1:{ports[1]}")]);
 
         await app.StartAsync();
@@ -126,7 +123,6 @@ public sealed class NodesTests
     public async Task A_node_passes_over_a_place_at_which_another_program_listens()
     {
         var ports = FreePorts.Find(2);
-        FreePorts.Release(ports);
         using var other = new TcpListener(IPAddress.Loopback, ports[0]);
         other.Start();
         await using var app = Build([new("AkkaSessions:Nodes", $"127.0.0.1:{ports[0]}, 127.0.0.1:{ports[1]}")], isTested: false);
@@ -158,7 +154,6 @@ public sealed class NodesTests
     public async Task A_file_that_listens_on_all_networks_needs_no_address_beside_the_list(string hostname)
     {
         var ports = FreePorts.Find(2);
-        FreePorts.Release(ports);
         // As Lighthouse has it: the same port for each, and no seed nodes.
         KeyValuePair<string, string?>[] settings =
         [
@@ -185,7 +180,6 @@ public sealed class NodesTests
     public async Task A_renamed_application_takes_over_the_sessions_if_it_has_the_former_name_of_the_cluster()
     {
         var ports = FreePorts.Find(2);
-        FreePorts.Release(ports);
         var list = new KeyValuePair<string, string?>("AkkaSessions:Nodes", $"127.0.0.1:{ports[0]}, 127.0.0.1:{ports[1]}");
         await using var before = Build([list]);
         await before.StartAsync();
@@ -212,7 +206,6 @@ public sealed class NodesTests
                 .Select(name => new StreamReader(type.Assembly.GetManifestResourceStream(name)!).ReadToEnd()))
             .Append("akka.actor.provider = cluster")));
         var ports = FreePorts.Find(2);
-        FreePorts.Release(ports);
         KeyValuePair<string, string?>[] settings =
             [new("AkkaSessions:Nodes", $"127.0.0.1:{ports[0]}, 127.0.0.1:{ports[1]}"), new("AkkaSessions:HoconFile", file)];
         await using var first = Build(settings);
@@ -230,7 +223,6 @@ public sealed class NodesTests
     public async Task Hocon_wins_over_the_list()
     {
         var port = FreePorts.FindOne();
-        FreePorts.Release([port]);
         await using var app = Build(
             [
                 new("AkkaSessions:Nodes", $"127.0.0.1:{port}"), new("AkkaSessions:SystemName", "mine"),
