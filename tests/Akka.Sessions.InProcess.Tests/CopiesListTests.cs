@@ -61,8 +61,8 @@ public sealed class CopiesListTests
     {
         await using var cluster = await SessionCluster.StartAsync(4, TwoCopies + "\nakka.sessions.commit-timeout = 20 s");
         await FillAsync(cluster);
-        await cluster.VanishAsync(2);
-        await cluster.VanishAsync(3);
+        // At once, because otherwise the survivors get copies from the node that dies last.
+        await Task.WhenAll(cluster.VanishAsync(2), cluster.VanishAsync(3));
 
         var page = await cluster[0].Manager.ListAsync(count: 1000);
 

@@ -52,6 +52,7 @@ public sealed class RepairTests
         // What is announced and not there is asked for after a minute, and nobody compares: nothing but the token brings the write before.
         await using var cluster = await SessionCluster.StartAsync(
             2, "akka.sessions.replication { repair-interval = 1 m, digest-interval = off }");
+        await cluster.FirstComparisonAsync();
         var id = await cluster[0].CreateAsync("cart/apple", "3");
         await DeafenAsync(cluster[1]);
 

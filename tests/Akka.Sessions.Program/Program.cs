@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using Akka.Sessions.Hosting;
 using Akka.Sessions.Web;
+using Akka.Sessions.Web.Tests.Nodes;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 
 // A node as a process, to be sent signals. --system says who makes its actor system, and all of Akka.NET's own settings are its defaults.
@@ -14,6 +15,8 @@ var hocon = $$"""
       cluster.seed-nodes = ["akka.tcp://shop@127.0.0.1:{{port}}"]
     }
     """;
+var clock = new HeldTime();
+builder.Services.AddSingleton<TimeProvider>(clock);
 var system = builder.Configuration["system"];
 if (system == "application") builder.Services.AddSingleton(ActorSystem.Create("shop", hocon));
 builder.Services.AddAkkaSessions(sessions =>
@@ -25,6 +28,7 @@ if (system == "hosting") builder.Services.AddAkka("shop", akka => akka.AddHocon(
 
 var app = builder.Build();
 app.MapHealthChecks("/ready", new HealthCheckOptions { Predicate = check => check.Tags.Contains(SessionHealthChecks.ReadyTag) });
+app.MapGet("/end-drain", clock.LetGo);
 app.UseAkkaSessions();
 app.MapGet("/write", (HttpContext http) =>
 {

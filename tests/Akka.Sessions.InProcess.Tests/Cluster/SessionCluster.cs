@@ -176,6 +176,12 @@ internal sealed class SessionCluster : IAsyncDisposable
         _isFounded |= Running.Any();
     }
 
+    /// <summary>
+    /// The second of two nodes compares its sessions once after it has joined. That would also bring what a test writes meanwhile.
+    /// </summary>
+    public Task FirstComparisonAsync() =>
+        HoldsAsync("the nodes have compared their sessions", () => Running.Any(node => node.Manager.Statistics.DigestsCompared > 0));
+
     /// <summary>Waits for a condition. If it never holds, the message has the status and the log of each node.</summary>
     public Task HoldsAsync(string what, Func<bool> condition) =>
         Eventually.HoldsAsync(() => $"{what}{Environment.NewLine}{this}", () => ValueTask.FromResult(condition()));

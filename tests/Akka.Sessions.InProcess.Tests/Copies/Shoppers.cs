@@ -19,6 +19,7 @@ internal sealed class Shoppers : IAsyncDisposable
     private readonly CommitLevel _level;
     private readonly CancellationTokenSource _closing = new();
     private readonly ConcurrentDictionary<SessionId, int> _carts = new();
+    private readonly ConcurrentDictionary<SessionId, SessionToken[]> _tokens = new();
     private readonly Task[] _shopping;
 
     public Shoppers(SessionCluster cluster, int count, CommitLevel level)
@@ -68,7 +69,10 @@ internal sealed class Shoppers : IAsyncDisposable
         {
             await Parallel.ForEachAsync(_carts, async (cart, cancellation) =>
             {
-                var found = await node.Manager.FindAsync(cart.Key, cancellationToken: cancellation);
+                // No commit level waits for a node that has the cart only as a guest. So such a node is asked as a browser asks it.
+                var isHolder = node.Sessions.Shared.MemberState.Placement.Holds(node.Id, cart.Key);
+                var tokens = isHolder || _level is not CommitLevel.All ? null : _tokens[cart.Key];
+                var found = await node.Manager.FindAsync(cart.Key, tokens, cancellation);
                 var missing = Enumerable.Range(0, cart.Value).Where(article => !Has(found, article)).ToArray();
                 if (missing.Length == 0) return;
                 lost.Enqueue($"{node.Id} lacks {string.Join(", ", missing)} of {cart.Value} in {cart.Key}: {found}");
@@ -112,7 +116,12 @@ internal sealed class Shoppers : IAsyncDisposable
             var session = cart is { } known ? await node.OpenAsync(known) : node.Manager.Create();
             session.Set(Name(article), [1]);
             var receipt = await session.CommitAsync(_level);
-            if (receipt.IsSatisfied) return session.Id;
+            if (receipt is { IsSatisfied: true, Token: { } token })
+            {
+                _tokens[session.Id] = [.. _tokens.GetValueOrDefault(session.Id, []), token];
+                return session.Id;
+            }
+
             Failures.Enqueue($"{node.Id}: {receipt}");
         }
         // The node died under it, or has no such session.

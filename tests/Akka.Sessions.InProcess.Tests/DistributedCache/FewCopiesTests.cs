@@ -109,6 +109,8 @@ public sealed class FewCopiesTests
     public async Task No_node_takes_more_memory_than_it_may_and_together_they_have_more()
     {
         await using var open = await OpenCache.StartAsync(4, Two + "akka.sessions.distributed-cache-size = 16 MiB");
+        await Eventually.HoldsAsync(
+            "no node has more than its part", () => !open.Cluster.Running.Any(node => node.Sessions.Shared.Sessions.Buckets.IsAnyLeaving));
         for (var at = 0; at < 48; at++)
         {
             await open[at % 4].SetAsync($"{at}", new byte[MiB], new());
@@ -129,7 +131,9 @@ public sealed class FewCopiesTests
         using var cache = On(cluster[0]);
         var key = OpenCache.KeysElsewhere(cluster[0]).First();
         await cache.SetStringAsync(key, "green");
-        Assert.Equal("green", cache.GetString(key));
+        string? first = null;
+        await Eventually.HoldsAsync("an answer within the timeout", () => TryRead(out first));
+        Assert.Equal("green", first);
         await Eventually.HoldsAsync("it is only elsewhere", () => OpenCache.CopiesOf(cluster, key) == 2);
 
         foreach (var node in (int[])[1, 2, 3]) cluster.Network.Hold(node);
@@ -138,18 +142,20 @@ public sealed class FewCopiesTests
         await cache.RefreshAsync(key);
         foreach (var node in (int[])[1, 2, 3]) cluster.Network.Release(node);
 
-        await Eventually.HoldsAsync("it was on its way", () => Read() == "black");
+        await Eventually.HoldsAsync("it was on its way", () => TryRead(out var value) && value == "black");
 
-        // The others may need a moment until they answer again.
-        string? Read()
+        // The other nodes may need more than the short timeout of this test.
+        bool TryRead(out string? value)
         {
             try
             {
-                return cache.GetString(key);
+                value = cache.GetString(key);
+                return true;
             }
             catch (TimeoutException)
             {
-                return null;
+                value = null;
+                return false;
             }
         }
     }
@@ -168,8 +174,14 @@ public sealed class FewCopiesTests
         Assert.All([0, 1, 3], node => Assert.Equal("new", caches[node].GetString(key)));
         cluster.Network.Release(2);
 
-        await caches[3].SetStringAsync("later", "than both");
-        await Eventually.HoldsAsync("all has arrived", () => caches[2].GetString("later") is not null);
+        // The writes of each node arrive in their order, but those of two nodes don't.
+        foreach (var writer in (int[])[0, 1])
+        {
+            var later = Enumerable.Range(0, 1000).Select(at => $"later {writer} {at}").First(key => OpenCache.Holds(cluster[2], key));
+            await caches[writer].SetStringAsync(later, "than both");
+            await Eventually.HoldsAsync("all has arrived", () => caches[2].GetString(later) is not null);
+        }
+
         Assert.All(caches, cache => Assert.Equal("new", cache.GetString(key)));
         foreach (var cache in caches) cache.Dispose();
     }

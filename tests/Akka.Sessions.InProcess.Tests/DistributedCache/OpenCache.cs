@@ -57,8 +57,11 @@ internal sealed class OpenCache : IAsyncDisposable
 
     private ReplicatedCache On(ClusterNode node)
     {
-        if (_faces.TryGetValue(node, out var face)) return face;
-        var loggers = LoggerFactory.Create(logging => logging.AddProvider(node.Log));
-        return _faces[node] = new((SessionManager)node.Manager, Clock, loggers);
+        lock (_faces)
+        {
+            if (_faces.TryGetValue(node, out var face)) return face;
+            var loggers = LoggerFactory.Create(logging => logging.AddProvider(node.Log));
+            return _faces[node] = new((SessionManager)node.Manager, Clock, loggers);
+        }
     }
 }

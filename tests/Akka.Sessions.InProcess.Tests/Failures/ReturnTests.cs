@@ -217,11 +217,9 @@ public sealed class ReturnTests
         cluster.Network.Partition([0], [1, 2]);
         await Eventually.HoldsAsync("two members", () => cluster[1].Manager.Status.Members.Count == 2);
         await cluster.HoldsAsync("another life", () => cluster[0].Id != former);
-        await Eventually.HoldsAsync("alone", () =>
-        {
-            if (!cluster[0].IsReady) clock.Pass(TimeSpan.FromSeconds(1));
-            return cluster[0].IsReady;
-        });
+        // Only once, because after half of the retention the node would leave its sessions behind.
+        clock.Pass(TimeSpan.FromSeconds(125));
+        await cluster.HoldsAsync("alone", () => cluster[0].IsReady);
     }
 
     // Such a look ends a session that is idle for a moment.

@@ -14,6 +14,7 @@ public sealed class FolderClusterTests : IDisposable
         await using var cluster = await SessionCluster.StartAsync(3, folders: _home.FullName);
         var (ann, bob) = (await cluster[0].CreateAsync("cart", "tea"), await cluster[0].CreateAsync("user", "bob"));
         await cluster[1].Keys.AddAsync("key");
+        await cluster.HoldsAsync("the key on all nodes", () => cluster.Running.All(node => node.Keys.Known.Contains("key")));
         await cluster.LeaveAsync(0);
         await (await cluster[1].OpenAsync(bob)).InvalidateAsync(CommitLevel.All);
         await cluster.LeaveAsync(1);

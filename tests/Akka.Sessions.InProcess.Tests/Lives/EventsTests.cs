@@ -61,7 +61,7 @@ public sealed class EventsTests
         await session.RotateIdAsync();
         await session.InvalidateAsync(CommitLevel.All);
 
-        await Eventually.HoldsAsync("all seven events on the other node", () => all.Count == 7);
+        await Eventually.HoldsAsync("all seven events on the other node", () => all.Count == 7 && one.Count >= 2);
         string[] expected = ["AttributeChanged", "IdChanged"];
         Assert.Equal(expected, one.Select(happened => happened.GetType().Name));
     }
@@ -70,7 +70,7 @@ public sealed class EventsTests
     private static async Task<SessionCluster> StartAsync()
     {
         var cluster = await SessionCluster.StartAsync(2, "akka.sessions.events = everywhere");
-        await Eventually.HoldsAsync("they have compared", () => cluster.Running.Any(node => node.Manager.Statistics.DigestsCompared > 0));
+        await cluster.FirstComparisonAsync();
         return cluster;
     }
 

@@ -155,7 +155,7 @@ public sealed class ExpiryTests
     [Fact]
     public async Task A_clock_that_jumps_ends_no_session()
     {
-        await using var cluster = await SessionCluster.StartSomeAsync(started: 2, size: 3);
+        await using var cluster = await SessionCluster.StartSomeAsync(started: 2, size: 3, "akka.sessions.expiry-hold = 10 s");
         var clock = new ShiftedTime();
         cluster.Start(2, clock: clock);
         await cluster.AllReadyAsync();

@@ -166,7 +166,9 @@ public sealed partial class TomcatDefectTests
     [Fact]
     public async Task D15_a_commit_costs_one_batch_and_reading_costs_none()
     {
-        await using var cluster = await SessionCluster.StartAsync(2, "akka.sessions.access-interval = 1 h");
+        await using var cluster = await SessionCluster.StartAsync(
+            2, "akka.sessions { access-interval = 1 h, replication.digest-interval = off }");
+        await cluster.FirstComparisonAsync();
         var session = cluster[0].Manager.Create();
         for (var i = 0; i < 100; i++) session.Set($"attribute/{i}", new byte[100]);
         await session.CommitAsync(CommitLevel.All);

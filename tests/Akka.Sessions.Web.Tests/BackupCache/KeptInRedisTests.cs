@@ -91,7 +91,7 @@ public sealed class KeptInRedisTests : IDisposable
             await node.StopAsync();
         }
 
-        await using var next = await StartAsync();
+        await using var next = await StartAsync("akka.sessions.lookup.timeout = 200 ms");
         browser = next.Visit().WithCookiesOf(browser);
         await redis.FreezeAsync();
         Assert.Equal("", (await browser.GetAsync()).Text);
@@ -101,7 +101,7 @@ public sealed class KeptInRedisTests : IDisposable
 
         await Eventually.TrueAsync(async () => (await browser.GetAsync()).Text == "/tea");
 
-        Task<OneNode> StartAsync() => OneNode.StartAsync(
+        Task<OneNode> StartAsync(string hocon = "") => OneNode.StartAsync(
             way,
             app => app.Run(http =>
             {
@@ -114,7 +114,8 @@ public sealed class KeptInRedisTests : IDisposable
                 redis.AddTo(services);
                 services.KeepAkkaSessionsInCache();
             },
-            isEssential: true);
+            isEssential: true,
+            hocon: hocon);
     }
 
     [DebianFact(Package, Package)]

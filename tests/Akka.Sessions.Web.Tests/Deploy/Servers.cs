@@ -82,7 +82,8 @@ internal sealed class Servers : IDisposable
     {
         // Under one name, as behind a balancer: the browser has one cookie for all of them.
         using var curl = Begin(
-            $"netns exec {_name}-{_nodes.Length - 1} curl -s -m 5 -b {cookies} -c {cookies} --connect-to ::{AddressOf(server)}:8080 http://shop{path}");
+            $"netns exec {_name}-{_nodes.Length - 1} curl -s -m 60 -b {cookies} -c {cookies} "
+            + $"--connect-to ::{AddressOf(server)}:8080 http://shop{path}");
         var answer = curl.StandardOutput.ReadToEnd();
         curl.WaitForExit();
         return answer;

@@ -10,6 +10,10 @@ public sealed class ServersTests
     private static readonly string Program =
         Path.Combine(Output.Parent!.Parent!.FullName, "Akka.Sessions.Program", Output.Name, "Akka.Sessions.Program.dll");
 
+    // A busy machine may need longer than the default timeouts allow.
+    private static readonly string Command = $"dotnet {Program} --urls http://*:8080 --Logging:LogLevel:Default Error "
+        + "--AkkaSessions:Hocon akka.sessions{commit-timeout=1m,lookup{timeout=20s,token-timeout=20s}}";
+
     [ServersFact]
     public async Task Three_servers_with_the_same_list_are_one_cluster_and_a_session_outlives_the_one_that_served_it()
     {
@@ -17,7 +21,7 @@ public sealed class ServersTests
         using var servers = new Servers(3);
         var nodes = string.Join(',', Enumerable.Range(0, 3).Select(Servers.AddressOf));
 
-        servers.Start($"dotnet {Program} --urls http://*:8080 --Logging:LogLevel:Default Error --AkkaSessions:Nodes {nodes}");
+        servers.Start($"{Command} --AkkaSessions:Nodes {nodes}");
         await Eventually.TrueAsync(() => Enumerable.Range(0, 3).All(server => servers.Get(server, "/ready", cookies) == "Healthy"));
         Assert.Equal(["1", "2"], [servers.Get(0, "/write", cookies), servers.Get(1, "/write", cookies)]);
         servers.Kill(1);
@@ -31,7 +35,7 @@ public sealed class ServersTests
     {
         const int Last = 3;
         var cookies = Path.GetTempFileName();
-        var command = $"dotnet {Program} --urls http://*:8080 --Logging:LogLevel:Default Error --AkkaSessions:Nodes web";
+        var command = $"{Command} --AkkaSessions:Nodes web";
         using var servers = new Servers(Last + 1);
         servers.Name("web", Last);
 

@@ -7,7 +7,7 @@ internal sealed class HeldTime : TimeProvider
 
     private readonly TaskCompletionSource _isOver = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public void LetGo() => _isOver.SetResult();
+    public void LetGo() => _isOver.TrySetResult();
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {

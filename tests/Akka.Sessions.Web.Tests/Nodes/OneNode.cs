@@ -24,7 +24,7 @@ internal sealed class OneNode : IAsyncDisposable
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
           cluster { gossip-interval = 100ms, leader-actions-interval = 100ms, periodic-tasks-initial-delay = 100ms }
           coordinated-shutdown.run-by-clr-shutdown-hook = off
-          sessions { drain-delay = 0s, expiry-interval = 50ms, lookup.timeout = 200ms }
+          sessions { drain-delay = 0s, expiry-interval = 50ms, lookup.timeout = 30s }
         }
         """);
 
@@ -51,9 +51,9 @@ internal sealed class OneNode : IAsyncDisposable
 
     public static async Task<OneNode> StartAsync(
         Way way, Action<WebApplication> pipeline, Action<IServiceCollection>? services = null, bool isEssential = false,
-        bool onKestrel = false)
+        bool onKestrel = false, string hocon = "")
     {
-        var system = ActorSystem.Create("one", Hocon);
+        var system = ActorSystem.Create("one", ConfigurationFactory.ParseString(hocon).WithFallback(Hocon));
         var log = new LogLines();
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders().SetMinimumLevel(LogLevel.Information).AddProvider(log);

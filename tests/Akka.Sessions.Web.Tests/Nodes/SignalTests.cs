@@ -22,8 +22,9 @@ public sealed class SignalTests : IDisposable
         var ports = FreePorts.Find(2);
         var address = new Uri($"http://127.0.0.1:{ports[0]}");
         using var log = new NodeLog(Path.Combine(_folder.FullName, "log"));
-        using var node = DotnetProcess.Start(
-            [Program, "--urls", address.ToString(), "--port", $"{ports[1]}", "--system", system], _folder.FullName, log, OwnBuild.Impose);
+        string[] arguments =
+            [Program, "--urls", $"{address}", "--port", $"{ports[1]}", "--system", system, $"--AkkaSessions:DrainDelay={HeldTime.Wait}"];
+        using var node = DotnetProcess.Start(arguments, _folder.FullName, log, OwnBuild.Impose);
         using var client = new HttpClient { BaseAddress = address };
         while (await StatusAsync(client, "/ready") != HttpStatusCode.OK)
         {
@@ -36,6 +37,7 @@ public sealed class SignalTests : IDisposable
         while (await StatusAsync(client, "/write") is { } status)
         {
             written.Add(status);
+            if (ready.Contains(HttpStatusCode.ServiceUnavailable)) await StatusAsync(client, "/end-drain");
             if (await StatusAsync(client, "/ready") is { } state) ready.Add(state);
         }
 

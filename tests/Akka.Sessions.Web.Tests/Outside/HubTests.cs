@@ -87,6 +87,7 @@ public sealed class HubTests
 
         Assert.NotNull((await cluster.Nodes[2].Manager.FindAsync(browser.SessionId)).Session);
         await ExpiresAsync(cluster, browser.SessionId, () => Task.CompletedTask);
+        await Eventually.TrueAsync(() => cluster.Nodes[1].Manager.Status.SessionCount == 0);
         Assert.False(await page.InvokeAsync<bool>(nameof(CartHub.Add), "tea", 2));
     }
 

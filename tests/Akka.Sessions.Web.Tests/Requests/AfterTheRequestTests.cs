@@ -1,4 +1,5 @@
 using Akka.Sessions.Web.Tests.Fakes;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Sessions.Web.Tests.Requests;
@@ -11,27 +12,35 @@ public sealed class AfterTheRequestTests
     [InlineData(false)]
     public async Task What_background_work_changes_is_stored_by_its_own_commit(bool onKestrel)
     {
-        var over = new TaskCompletionSource();
+        var (completed, over) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
         Task<Exception?>? work = null;
-        await using var app = await WebApp.ServingAsync(
-            http =>
+        await using var app = await WebApp.StartAsync(
+            pipeline => pipeline.Use(NoteCompletionAsync).UseAkkaSessions().Run(http =>
             {
                 var session = http.Session;
                 var basket = session.GetOrCreate("b", () => new Values.Basket());
                 if (http.Request.Path == "/work") work = WorkAsync(session, basket);
                 return Task.CompletedTask;
-            },
+            }),
             onKestrel: onKestrel);
         var browser = app.Visit();
         await browser.GetAsync();
 
         await browser.GetAsync("/work");
+        await completed.Task;
         over.SetResult();
 
         Assert.Null(await work!);
         var stored = app.Manager.Stored[browser.SessionId].Attributes;
         Assert.Equal("""{"Lines":["late"],"Size":1}""", System.Text.Encoding.UTF8.GetString(stored["b"]));
         Assert.Equal("late"u8.ToArray(), stored["a"]);
+
+        // The browser has its response before the request is over. The first callback of a request runs last.
+        Task NoteCompletionAsync(HttpContext http, RequestDelegate next)
+        {
+            if (http.Request.Path == "/work") http.Response.OnCompleted(() => Task.FromResult(completed.TrySetResult()));
+            return next(http);
+        }
 
         async Task<Exception?> WorkAsync(ISession session, Values.Basket basket)
         {

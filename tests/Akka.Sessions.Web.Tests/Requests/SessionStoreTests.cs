@@ -1,3 +1,4 @@
+using Akka.Sessions.InProcess.Tests.Cluster;
 using Akka.Sessions.Web.SessionStore;
 using Akka.Sessions.Web.Tests.Fakes;
 using Microsoft.AspNetCore.Builder;
@@ -140,6 +141,7 @@ public sealed class SessionStoreTests
     public async Task The_first_access_waits_for_the_others_and_no_longer_than_the_options_say()
     {
         Exception? failure = null;
+        var (clock, timeout) = (new ShiftedTime(), TimeSpan.FromMilliseconds(200));
         await using var app = await ServingAsync(
             async http =>
             {
@@ -148,7 +150,7 @@ public sealed class SessionStoreTests
                 if (http.Request.Path == "/write") http.Session.SetInt32("a", 1);
                 await http.Response.WriteAsync(read);
             },
-            services => services.AddSession(session => session.IOTimeout = TimeSpan.FromMilliseconds(200)));
+            services => services.AddSingleton<TimeProvider>(clock).AddSession(session => session.IOTimeout = timeout));
         var browser = app.Visit();
         await browser.GetAsync("/write");
         var search = new TaskCompletionSource();
@@ -156,7 +158,11 @@ public sealed class SessionStoreTests
 
         Assert.Equal("0False", (await browser.GetAsync("/load")).Text);
         Assert.IsAssignableFrom<OperationCanceledException>(failure);
+
+        clock.Endless = timeout;
+        var searches = app.Manager.Searches.Count;
         var late = browser.GetAsync();
+        await Eventually.TrueAsync(() => app.Manager.Searches.Count > searches);
         search.SetResult();
         Assert.Equal("11True", (await late).Text);
     }

@@ -15,7 +15,7 @@ namespace Akka.Sessions.Web.Tests.Startup;
 /// network. <c>ServersTests</c> has real networks.
 /// </summary>
 [TakesLong]
-public sealed class OneNameTests : IAsyncDisposable
+public sealed class OneNameTests : IAsyncLifetime
 {
     private readonly int _port = FreePorts.FindOne();
     private readonly List<WebApplication> _apps = [];
@@ -98,7 +98,9 @@ public sealed class OneNameTests : IAsyncDisposable
         await HaveAsync(id, _apps);
     }
 
-    public async ValueTask DisposeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
         foreach (var app in _apps) await app.DisposeAsync();
     }
