@@ -41,6 +41,7 @@ internal sealed class Shops(CancellationToken interrupted) : IAsyncDisposable
         settings ??=
         [
             $"--Node:Name=node-{node + 1}",
+            $"--Node:Hocon={WriteHoconOf(build)}",
             $"--Node:AkkaPort={_cluster[node]}",
             $"--Node:Seeds={string.Join(',', _cluster[..Count].Select(port => $"{Host}:{port}"))}",
             "--Node:StopWithInput=true",
@@ -84,6 +85,15 @@ internal sealed class Shops(CancellationToken interrupted) : IAsyncDisposable
     /// <summary>The last that each of them said.</summary>
     public override string ToString() => string.Join('\n', _running.OfType<(DotnetProcess Process, NodeLog Log)>()
         .Select((running, at) => $"--- node {at + 1}\n{string.Join('\n', running.Log.Tail)}"));
+
+    // The sample's own file in that build, with longer timeouts.
+    private string WriteHoconOf(string build)
+    {
+        var own = Path.Combine(Path.GetDirectoryName(build)!, "hocon", "node.conf");
+        var copy = Path.Combine(_logs.FullName, $"{_started}.conf");
+        File.WriteAllText(copy, $"{File.ReadAllText(own)}\n{BusyMachine.Hocon}");
+        return copy;
+    }
 
     private async Task WaitAsync(int node, Func<bool?, bool> isReached)
     {

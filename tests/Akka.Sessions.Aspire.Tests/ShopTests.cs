@@ -20,6 +20,9 @@ public sealed class ShopTests
         var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_Aspire>(timeout.Token);
         // Without the dashboard nobody takes what the nodes measure, and each would try for ten seconds before it ends.
         builder.CreateResourceBuilder<ProjectResource>("shop").WithEnvironment("OTEL_EXPORTER_OTLP_ENDPOINT", "");
+        var hocon = Path.Combine(AppContext.BaseDirectory, "busy-machine.conf");
+        await File.WriteAllTextAsync(hocon, BusyMachine.Hocon, timeout.Token);
+        builder.CreateResourceBuilder<ProjectResource>("shop").WithEnvironment("Node__Hocon", hocon);
         await using var app = await builder.BuildAsync(timeout.Token);
         await app.StartAsync(timeout.Token);
         using var browser = app.CreateHttpClient("shop");

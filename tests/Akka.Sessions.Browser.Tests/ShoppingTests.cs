@@ -118,6 +118,8 @@ public sealed class ShoppingTests(OpenShops shops) : IClassFixture<OpenShops>
         await watcher.GetByRole(AriaRole.Button, new() { Name = "End" }).ClickAsync();
         await Expect(watcher.Locator("tbody tr", new() { HasText = hash })).ToHaveCountAsync(0);
 
+        // The visitor has no token for the end, and another node than theirs may have acknowledged it.
+        await Stage.UntilAsync(async () => await shops.Stage.SettledCountAsync() == before, "the session has ended on all nodes");
         await visitor.ReloadAsync();
         await Expect(visitor.Locator(".cart b")).ToHaveTextAsync("0");
     }

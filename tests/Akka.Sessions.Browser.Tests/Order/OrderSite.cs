@@ -64,11 +64,20 @@ internal sealed class OrderSite : IAsyncDisposable
         return cookies.Single(cookie => cookie.Name == "hub_node").Value[^1] - '0';
     }
 
-    /// <summary>As for an update; returns when its process has ended.</summary>
-    public Task StopAsync(int node)
+    /// <summary>
+    /// As for an update; returns when its process has ended. The page connects again only then, because a busy machine may need longer than
+    /// the page's retry interval to store the circuit.
+    /// </summary>
+    public async Task StopAsync(int node, IPage page)
     {
+        var ended = _nodes[node - 1].ExitAsync(CancellationToken.None);
+        await page.RouteAsync("**/_blazor/negotiate*", async route =>
+        {
+            await ended;
+            await route.ContinueAsync();
+        });
         _nodes[node - 1].AskToStop();
-        return _nodes[node - 1].ExitAsync(CancellationToken.None);
+        await ended;
     }
 
     public void Kill(int node) => _nodes[node - 1].Kill();

@@ -14,11 +14,16 @@ public sealed class OrderTests
         var page = await site.VisitAsync();
         await page.Locator("#name").FillAsync("Ann");
         await page.Locator("#street").FillAsync("Mill La");
+        // The answer shows that the node has what was typed. The form never reads what it has sent.
+        await page.Locator("#send").ClickAsync();
+        await ShowsAsync(page, "To Ann, Mill La");
         var node = await OrderSite.NodeOfAsync(page);
 
-        await site.StopAsync(node);
+        await site.StopAsync(node, page);
 
         await site.GoesOnElsewhereAsync(page, node);
+        // The answer isn't persistent, so it goes when the new circuit has rendered.
+        await Expect(page.Locator("output")).ToHaveCountAsync(0, new() { Timeout = OrderSite.Timeout });
         await page.Locator("#street").PressAsync("End");
         await page.Locator("#street").PressSequentiallyAsync("ne");
         await page.Locator("#send").ClickAsync();

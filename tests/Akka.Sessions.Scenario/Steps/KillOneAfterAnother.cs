@@ -22,7 +22,8 @@ internal sealed class KillOneAfterAnother : IStep
 
     public async Task<string> PlayAsync(Stage stage)
     {
-        await using var cluster = ShopCluster.Create(NodePorts.Find(Nodes), hocon: "\nakka.sessions.copies = 2\n", hasFolders: false);
+        const string Hocon = $"\nakka.sessions.copies = 2\n{BusyMachine.Hocon}\n";
+        await using var cluster = ShopCluster.Create(NodePorts.Find(Nodes), hocon: Hocon, hasFolders: false);
         try
         {
             var seen = await PlayAsync(cluster);

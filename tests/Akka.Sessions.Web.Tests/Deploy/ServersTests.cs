@@ -10,9 +10,8 @@ public sealed class ServersTests
     private static readonly string Program =
         Path.Combine(Output.Parent!.Parent!.FullName, "Akka.Sessions.Program", Output.Name, "Akka.Sessions.Program.dll");
 
-    // A busy machine may need longer than the default timeouts allow.
-    private static readonly string Command = $"dotnet {Program} --urls http://*:8080 --Logging:LogLevel:Default Error "
-        + "--AkkaSessions:Hocon akka.sessions{commit-timeout=1m,lookup{timeout=20s,token-timeout=20s}}";
+    private static readonly string Command =
+        $"dotnet {Program} --urls http://*:8080 --Logging:LogLevel:Default Error --AkkaSessions:Hocon {BusyMachine.Hocon}";
 
     [ServersFact]
     public async Task Three_servers_with_the_same_list_are_one_cluster_and_a_session_outlives_the_one_that_served_it()
