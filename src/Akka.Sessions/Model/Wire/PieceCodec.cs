@@ -14,7 +14,7 @@ internal static class PieceCodec
 
     /// <param name="piece">A delta, a whole session, or an ended one.</param>
     /// <param name="author">The incarnation whose stamps need no writer: the origin of the batch, otherwise <see cref="NoAuthor"/>.</param>
-    public static byte[] Write(SessionPiece piece, int author) => new PieceWriter(author).Write(piece).ToByteArray();
+    public static byte[] Write(SessionPiece piece, int author) => new PieceWriter(author).Write(piece);
 
     /// <summary>Encodes accesses without changes.</summary>
     public static byte[] Write(IReadOnlyList<SessionAccess> accesses)

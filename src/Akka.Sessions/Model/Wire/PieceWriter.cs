@@ -5,42 +5,24 @@ namespace Akka.Sessions.Wire;
 
 /// <summary>
 /// Converts pieces of the model for the wire. Stamps become distances from the highest one, so that a commit's stamp is written once.
+/// Deltas and attributes are written without the generated classes, because those allocate several times the bytes of a commit.
 /// </summary>
 internal readonly struct PieceWriter(int author)
 {
-    public Pieces Write(SessionPiece piece)
+    public byte[] Write(SessionPiece piece)
     {
         var state = piece.State;
-        var pieces = new Pieces();
-        var content = state.Content;
-        var highest = content.HighestStamp;
-        var delta = Delta(piece, content, highest);
-        long? created = state.Created is { } at ? at.ToUnixTimeMilliseconds() - highest.Milliseconds : null;
-        if (state.End is { } end) pieces.Ended.Add(Ended(delta, created, end));
-        else if (created is { } time) pieces.Created.Add(new SessionCreated { Delta = delta, Created = time });
-        else pieces.Delta.Add(delta);
-        return pieces;
+        var delta = new DeltaFields(piece, author);
+        long? created = state.Created is { } at ? at.ToUnixTimeMilliseconds() - delta.Highest.Milliseconds : null;
+        if (state.End is { } end) return FieldWriter.Encode(Pieces.EndedFieldNumber, new SessionFields(delta, Ended(created, end)));
+        return created is { } time
+            ? FieldWriter.Encode(Pieces.CreatedFieldNumber, new SessionFields(delta, new SessionCreated { Created = time }))
+            : FieldWriter.Encode(Pieces.DeltaFieldNumber, delta);
     }
 
-    private SessionDelta Delta(SessionPiece piece, SessionState state, Stamp highest)
+    private SessionEnded Ended(long? created, SessionEnd end)
     {
-        var (bytes, text) = SessionIdFormat.Write(piece.Id);
-        var delta = new SessionDelta { Id = bytes, IdText = text, Route = piece.Id.Route ?? "", Time = highest.Time };
-        delta.IsLeased = piece.IsLeased;
-        if (piece.IdleFor > TimeSpan.Zero)
-            delta.IdleFor = (ulong)Math.Min(piece.IdleFor.TotalMilliseconds, SessionState.LongestTimeoutMilliseconds);
-        if (highest.IsSet && highest.Writer != author) delta.Writer = highest.Writer;
-        if (state.LastAccessed is { } accessed) delta.Accessed = accessed.ToUnixTimeMilliseconds() - highest.Milliseconds;
-        // The reader accepts more attributes than a session may have. If there are even more, because of removed ones, these are left out.
-        var attributes = state.Attributes.Count <= WireLimits.Attributes ? state.Attributes : state.Attributes.ForgetRemoved(highest);
-        for (var i = 0; i < attributes.Count; i++) delta.Attributes.Add(Attribute(attributes.NameAt(i), attributes.CellAt(i), highest));
-        PropertyFormat.Write(delta, state.Properties, highest);
-        return delta;
-    }
-
-    private SessionEnded Ended(SessionDelta delta, long? created, SessionEnd end)
-    {
-        var ended = new SessionEnded { Delta = delta };
+        var ended = new SessionEnded();
         if (created is { } time) ended.Created = time;
         foreach (var move in end.Moves) ended.Moves.Add(Move(move));
 
@@ -61,18 +43,69 @@ internal readonly struct PieceWriter(int author)
         return written;
     }
 
-    private static Format.Attribute Attribute(string name, AttributeCell cell, Stamp highest)
+    // A created session and an ended one have their delta in the same field.
+    private readonly struct SessionFields(DeltaFields delta, IMessage rest) : IFields
     {
-        var stamp = cell.Stamp;
-        // Not a copy, since cells are never changed.
-        var attribute = new Format.Attribute
+        public void WriteTo(ref FieldWriter fields)
         {
-            Name = name,
-            Value = UnsafeByteOperations.UnsafeWrap(cell.Value),
-            Removed = cell.IsRemoved,
-            Before = highest.Time - stamp.Time,
-        };
-        if (stamp.Writer != highest.Writer) attribute.Writer = stamp.Writer;
-        return attribute;
+            fields.Message(SessionEnded.DeltaFieldNumber, delta);
+            fields.FieldsOf(rest);
+        }
+    }
+
+    private readonly struct DeltaFields : IFields
+    {
+        private readonly SessionPiece _piece;
+        private readonly int _author;
+        private readonly DateTimeOffset? _accessed;
+        private readonly AttributeSet _attributes;
+        private readonly SessionDelta? _properties;
+
+        public DeltaFields(SessionPiece piece, int author)
+        {
+            var content = piece.State.Content;
+            (_piece, _author, _accessed, Highest) = (piece, author, content.LastAccessed, content.HighestStamp);
+            // The reader accepts more attributes than a session may have. If there are even more, the removed ones are left out.
+            _attributes = content.Attributes;
+            if (_attributes.Count > WireLimits.Attributes) _attributes = _attributes.ForgetRemoved(Highest);
+            if (content.Properties != SessionProperties.None) PropertyFormat.Write(_properties = new(), content.Properties, Highest);
+        }
+
+        public Stamp Highest { get; }
+
+        public void WriteTo(ref FieldWriter fields)
+        {
+            Span<byte> id = stackalloc byte[SessionIdFormat.MaxBytes];
+            if (SessionIdFormat.TryWrite(_piece.Id, id, out var length)) fields.Bytes(SessionDelta.IdFieldNumber, id[..length]);
+            else fields.Text(SessionDelta.IdTextFieldNumber, _piece.Id.Value);
+            fields.Text(SessionDelta.RouteFieldNumber, _piece.Id.Route);
+            if (Highest.Time != 0) fields.Fixed64(SessionDelta.TimeFieldNumber, Highest.Time);
+            if (Highest.IsSet && Highest.Writer != _author) fields.Fixed32(SessionDelta.WriterFieldNumber, Highest.Writer);
+            for (var at = 0; at < _attributes.Count; at++)
+            {
+                var attribute = new AttributeFields(_attributes.NameAt(at), _attributes.CellAt(at), Highest);
+                fields.Message(SessionDelta.AttributesFieldNumber, attribute);
+            }
+
+            if (_accessed is { } accessed)
+                fields.Signed(SessionDelta.AccessedFieldNumber, accessed.ToUnixTimeMilliseconds() - Highest.Milliseconds);
+            fields.FieldsOf(_properties);
+            var idleFor = Math.Min(_piece.IdleFor.TotalMilliseconds, SessionState.LongestTimeoutMilliseconds);
+            if (idleFor > 0) fields.Unsigned(SessionDelta.IdleForFieldNumber, (ulong)idleFor);
+            if (_piece.IsLeased) fields.Unsigned(SessionDelta.IsLeasedFieldNumber, 1);
+        }
+    }
+
+    private readonly struct AttributeFields(string name, AttributeCell cell, Stamp highest) : IFields
+    {
+        public void WriteTo(ref FieldWriter fields)
+        {
+            var stamp = cell.Stamp;
+            fields.Text(Format.Attribute.NameFieldNumber, name);
+            fields.Bytes(Format.Attribute.ValueFieldNumber, cell.Value.Span);
+            if (cell.IsRemoved) fields.Unsigned(Format.Attribute.RemovedFieldNumber, 1);
+            if (stamp.Time != highest.Time) fields.Unsigned(Format.Attribute.BeforeFieldNumber, highest.Time - stamp.Time);
+            if (stamp.Writer != highest.Writer) fields.Fixed32(Format.Attribute.WriterFieldNumber, stamp.Writer);
+        }
     }
 }

@@ -10,17 +10,20 @@ namespace Akka.Sessions.Wire;
 /// </summary>
 internal static class SessionIdFormat
 {
-    private const int MaxBytes = SessionId.MaxLength * 3 / 4;
+    public const int MaxBytes = SessionId.MaxLength * 3 / 4;
 
     /// <summary>Either the bytes or the text is empty.</summary>
     public static (ByteString Bytes, string Text) Write(SessionId id)
     {
         var bytes = new byte[MaxBytes];
-        var status = Base64Url.DecodeFromChars(id.Value, bytes, out _, out var length);
-        return status == OperationStatus.Done && IsCanonical(bytes.AsSpan(0, length), id.Value)
+        return TryWrite(id, bytes, out var length)
             ? (UnsafeByteOperations.UnsafeWrap(bytes.AsMemory(0, length)), "")
             : (ByteString.Empty, id.Value);
     }
+
+    /// <summary>Returns false if the text must be sent.</summary>
+    public static bool TryWrite(SessionId id, Span<byte> bytes, out int length) =>
+        Base64Url.DecodeFromChars(id.Value, bytes, out _, out length) == OperationStatus.Done && IsCanonical(bytes[..length], id.Value);
 
     public static SessionId Read(ByteString bytes, string text, string route = "") => Read(bytes.Span, text, route);
 

@@ -21,6 +21,26 @@ public sealed class PieceCodecTests
         c => PieceCodec.Read(PieceCodec.Write(c.piece, c.author), c.author).SequenceEqual([c.piece]),
         count: 2000);
 
+    // Earlier releases read with the generated classes.
+    [Fact]
+    public void The_generated_classes_read_what_is_written_and_write_the_same_bytes() => Law.Holds(
+        from state in Pieces.States
+        from id in Gen.Elements(Pieces.Id(1), SessionId.New(), SessionId.New(SessionId.MaxBits))
+        from name in Gen.Elements("a", "Größe 👕", new string('n', 200))
+        from length in Gen.Elements(0, 127, 128, 20_000)
+        from stamp in Pieces.Stamps
+        from idleFor in Gen.Elements(TimeSpan.Zero, TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(400))
+        from isLeased in Gen.Elements(false, true)
+        let more = SessionState.Of(AttributeSet.Of([(name, AttributeCell.Written(new byte[length], stamp))]))
+        select new SessionPiece(id, SessionState.Merge(state, more)) { IdleFor = idleFor, IsLeased = isLeased },
+        piece =>
+        {
+            var bytes = PieceCodec.Write(piece, author: 2);
+            return Format.Pieces.Parser.WithDiscardUnknownFields(true).ParseFrom(bytes).ToByteArray().SequenceEqual(bytes)
+                && PieceCodec.Read(bytes, author: 2).SequenceEqual([piece]);
+        },
+        count: 2000);
+
     [Fact]
     public void Payloads_one_after_another_are_a_payload() => Law.Holds(
         AnyPiece.ListOf(5),
