@@ -4,12 +4,17 @@ namespace Akka.Sessions.Members;
 /// Decides whether this member is probably cut off from the cluster. It is when it has lost several others at once, or when it stood still:
 /// the others may have removed it meanwhile. Its sessions may be old, so load balancers should not choose it.
 /// </summary>
-/// <param name="standstill">If two ticks are this far apart, this member stood still.</param>
-internal sealed class Isolation(TimeSpan standstill)
+/// <param name="tick">How often <see cref="OnTick"/> is called.</param>
+/// <param name="acceptablePause">The other members tolerate shorter pauses.</param>
+internal sealed class Isolation(TimeSpan tick, TimeSpan acceptablePause)
 {
+    // Akka.NET's default. Ticks are often late by less than that on a busy machine.
+    private static readonly TimeSpan ShortestStandstill = TimeSpan.FromSeconds(3);
+
     // By then the cluster has removed one side. If it has not, it won't, and all sides go on.
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(1);
 
+    private readonly TimeSpan _standstill = acceptablePause > ShortestStandstill ? acceptablePause : ShortestStandstill;
     private Moment? _lastTick;
     private DateTimeOffset? _since;
     private bool _hasStoodStill;
@@ -21,7 +26,7 @@ internal sealed class Isolation(TimeSpan standstill)
     {
         var passed = _lastTick is { } last ? now.Since(last) : TimeSpan.Zero;
         _lastTick = now;
-        if (passed < standstill || !hasCompany) return null;
+        if (passed - tick < _standstill || !hasCompany) return null;
         _hasStoodStill = true;
         return passed;
     }

@@ -7,7 +7,7 @@ namespace Akka.Sessions.Members;
 internal sealed class Links(ManagerContext node, IManagerPort port)
 {
     private readonly LinkProbe _probe = new(node.Self, node.NextRandom());
-    private readonly Isolation _isolation = new(node.Settings.Replication.AnnounceInterval + node.AcceptablePause);
+    private readonly Isolation _isolation = new(node.Settings.Replication.AnnounceInterval, node.AcceptablePause);
     private bool _wasLinked;
 
     /// <summary>Whether this member receives what others publish.</summary>

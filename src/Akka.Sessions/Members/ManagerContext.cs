@@ -30,7 +30,7 @@ internal sealed record ManagerContext(
     public string? IdSecret { get; init; }
 
     /// <summary>How long this node may stand still before the failure detectors of the other nodes doubt it.</summary>
-    public TimeSpan AcceptablePause { get; init; } = TimeSpan.FromSeconds(3);
+    public TimeSpan AcceptablePause { get; init; }
 
     /// <summary>The current time, for waiting: it never goes back.</summary>
     public DateTimeOffset Now => _steady.Now;

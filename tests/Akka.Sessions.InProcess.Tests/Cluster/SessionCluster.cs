@@ -172,7 +172,7 @@ internal sealed class SessionCluster : IAsyncDisposable
             "every node ready with all members in its view, whose commits count all others",
             () => Running.All(
                 node => node.IsReady && node.Manager.Status is { Unreachable.Count: 0 } status
-                    && status.Members.Count == Running.Count() && node.Sessions.Shared.Counted == Running.Count() - 1));
+                    && status.Members.Count == Running.Count() && node.Sessions.Shared.Counted.Count == Running.Count() - 1));
         _isFounded |= Running.Any();
     }
 

@@ -40,7 +40,7 @@ internal sealed class SessionGroup
         _batches = new(group, Streams, _repairs, _held, validator, isSought: id => _lookups!.OnPassing(id));
         _reports = new(group, Streams, _repairs, _publisher);
         var equality = new Equality();
-        _lost = new(group, Streams, _batches, equality, () => Counted, lost: () => _lookups!.OnBatchesLost());
+        _lost = new(group, Streams, _batches, equality, () => _publisher.Counted, lost: () => _lookups!.OnBatchesLost());
         _comparisons = new(group, _held, Completeness, _publisher, Streams, equality, OnCompared);
         _returning = new(group, _held, equality, Streams, Completeness, _publisher);
         _joining = new(group, _comparisons, Streams, Completeness, OnTransferred);
@@ -70,8 +70,6 @@ internal sealed class SessionGroup
     public int Waiting => _lookups.Waiting + _listings.Waiting + _expiry.Voting + _publisher.Waiting;
 
     public Completeness Completeness { get; }
-
-    public IReadOnlyList<MemberId> Counted => _publisher.Counted;
 
     public TransferProgress Progress => _joining.Progress;
 

@@ -14,7 +14,7 @@ internal sealed class SharedNodeState(MemberId self)
     private KnownEnds? _knownEnds;
     private LastContact? _contact;
     private bool _isAnyNodeAway;
-    private int _counted;
+    private IReadOnlyList<MemberId> _counted = [];
     private bool _isDrained;
     private string? _awaited;
     private IReadOnlyList<string> _missing = [];
@@ -99,8 +99,8 @@ internal sealed class SharedNodeState(MemberId self)
         set => Volatile.Write(ref _isAnyNodeAway, value);
     }
 
-    /// <summary>The number of other members that commits count. One that becomes ready is counted a moment later.</summary>
-    public int Counted
+    /// <summary>The other members that commits count. One that becomes ready is counted a moment later.</summary>
+    public IReadOnlyList<MemberId> Counted
     {
         get => Volatile.Read(ref _counted);
         set => Volatile.Write(ref _counted, value);
