@@ -26,9 +26,8 @@ internal sealed class OpenCircuits : IAsyncDisposable
     public List<CircuitNode> Nodes { get; } = [];
 
     /// <summary>What the nodes complained of.</summary>
-    // A node whose clock is moved says that it stood still (2018). On a busy machine, the first node rightly says that it waits for the
-    // start of the second one (2203).
-    public IEnumerable<string> Log => _log.Lines.Where(line => line.Split(' ') is not ["Warning", "2018" or "2203", ..]);
+    // Whose clock is moved takes itself for a node that stood still, and says so (2018).
+    public IEnumerable<string> Log => _log.Lines.Where(line => !line.StartsWith("Warning 2018", StringComparison.Ordinal));
 
     public static async Task<OpenCircuits> StartAsync()
     {
@@ -40,7 +39,7 @@ internal sealed class OpenCircuits : IAsyncDisposable
             Akka.Cluster.Cluster.Get(node.System).Join(Akka.Cluster.Cluster.Get(circuits.Nodes[0].System).SelfAddress);
         }
 
-        // The servers start afterwards, because a node warns if it has to wait long for its cluster.
+        // The servers start afterwards, because a node warns (2203) if it has to wait for its cluster.
         await Eventually.TrueAsync(() => circuits.Nodes.TrueForAll(
             node => Akka.Cluster.Cluster.Get(node.System).SelfMember.Status is Akka.Cluster.MemberStatus.Up));
         foreach (var node in circuits.Nodes) node.StartServer();

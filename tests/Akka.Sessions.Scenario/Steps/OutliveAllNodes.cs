@@ -8,7 +8,6 @@ internal sealed class OutliveAllNodes : IStep
 
     // The manual promises that a kill loses no older change.
     private static readonly TimeSpan UntilInFolder = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
     public string Promise => "all nodes are killed at once and started again: every cart comes from their folders, and no ordered one";
 
@@ -23,9 +22,7 @@ internal sealed class OutliveAllNodes : IStep
         var ordered = await ordering.PostAsync(stage.Nodes[0], "/api/checkout");
         Stage.Require(ordered.IsOk, $"{stage.Nodes[0].Name} answered {ordered} to the order");
 
-        // Only time in which the nodes run counts, because the machine may stand still.
-        for (var left = UntilInFolder; left > TimeSpan.Zero; left -= Step)
-            await Task.WhenAll(Task.Delay(Step), stage.UntilReadyAsync(stage.Nodes));
+        await Task.Delay(UntilInFolder);
         foreach (var node in stage.Nodes) node.Kill();
         foreach (var node in stage.Nodes) await node.ExitAsync(CancellationToken.None);
         var since = Stopwatch.StartNew();
